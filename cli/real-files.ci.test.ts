@@ -50,7 +50,7 @@ export default { ...raft, step() {
 } };`;
   writeFileSync(join(cwd, 'peer.ts'), source);
   const { out } = await programIn(cwd)('replay 1 --servers 1 --peer peer.ts');
-  expect(out.replaceAll(/\s+/g, ' ')).toContain(`${join(cwd, 'peer.ts')}:3:9`);
+  expect(out.replaceAll(/\s+/g, ' ')).toContain(', at peer.ts:3:9');
 });
 
 nightlyTest(

@@ -111,8 +111,6 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
     writeFileSync(join(cwd, file), raft.replace(mark, `if (1) throw new Error('bug'); ${mark}`));
     const { out } = await fuzz('console', 'github');
     expect(out).toContain(`at ${file}:${line}`);
-    expect(/^::error .*/m.exec(out)![0]).toContain(
-      `${join(cwd, file).replaceAll('%', '%25')}:${line}:`,
-    );
+    expect(/^::error .*/m.exec(out)![0]).toContain(`at ${file.replaceAll('%', '%25')}:${line}:`);
   });
 });

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import { signatureOf } from '../../sim/check/signature.ts';
+import { localIdentity, signatureOf } from '../../sim/check/signature.ts';
 
 /** The failures found before an interruption. */
 export interface KnownFailures {
@@ -75,6 +75,12 @@ export function identityDigest(identity: string): string {
 /** The stored form of an identity without the line at which the peer threw, which edits move. */
 export function portableDigest(identity: string): string {
   return identityDigest(identity.replaceAll(/(?<=\.\w+)(?::[0-9]+)+/g, ''));
+}
+
+/** Every form in which a known file or the baseline of any release may hold the `identity` of `violation`. */
+export function digestsOf(identity: string, violation: Violation): string[] {
+  const texts = new Set([identity, localIdentity(identity, violation)]);
+  return [...texts].flatMap((text) => [portableDigest(text), identityDigest(text)]);
 }
 
 function digestOf(text: string): string {

@@ -6,13 +6,15 @@ import type { MeasuredFile } from '../../campaign/coverage/code.ts';
 import { decide } from '../../campaign/verdict.ts';
 import { isReplaceable, STDOUT, writeArtefactTo } from '../../project/files/artefact.ts';
 import type { CampaignReport, Reporter } from '../../project/config/reporter.ts';
+import { currentSetup } from '../../project/config/under-test.ts';
 import { jsonText, printable, RaftSimError } from '../../lib/errors.ts';
+import { portableText } from '../../lib/portable-paths.ts';
 import { outputFile, requireOther } from './output.ts';
 import { usage } from './parse.ts';
 import { printUnwritten } from '../output/campaign.ts';
 import type { ExitCode } from '../output/exit-codes.ts';
 import { lendingStdout } from '../output/reserved-stdout.ts';
-import type { Terminal } from '../output/terminal.ts';
+import { escapeControls, type Terminal } from '../output/terminal.ts';
 import {
   formatAnnotation,
   appendSummary,
@@ -77,11 +79,29 @@ function fileReporter(
 ): Reporter {
   return {
     onEnd(report) {
-      const text = textOf(report);
+      const text = textOf(withoutLocalPaths(report));
       if (file === null || file === STDOUT) terminal.data(text.trimEnd());
       else writeArtefactTo(file, text, OPTION);
     },
   };
+}
+
+/** Users commit reports. The files that a report refers to can still be opened from the working directory. */
+function withoutLocalPaths(report: CampaignReport): CampaignReport {
+  const usable = [
+    process.argv[1],
+    currentSetup().config?.path,
+    report.peer.file,
+    ...[...report.failures, ...(report.tolerated ?? [])].flatMap((each) => [
+      each.file,
+      each.shrunk?.file,
+      each.suspect?.file,
+    ]),
+  ].filter((path) => path != null);
+  const text = JSON.stringify(report, (_, value: unknown) =>
+    typeof value === 'string' ? portableText(value, usable) : value,
+  );
+  return JSON.parse(text) as CampaignReport;
 }
 
 /** A name such as `junit=report.xml`, or a custom reporter from the configuration file. */
@@ -150,7 +170,7 @@ export class Reporters {
     this.console = {
       ...terminal,
       out: (line) => {
-        if (isKept) lines.push(`${stripVTControlCharacters(line)}\n`);
+        if (isKept) lines.push(`${escapeControls(stripVTControlCharacters(line))}\n`);
         if (this.printsConsole) terminal.out(line);
       },
     };

@@ -1,4 +1,5 @@
 /** The errors of a program that gives no valid reply. */
+import { portableText } from '../../lib/portable-paths.ts';
 import { PlacedError } from '../../lib/source-locations.ts';
 import { findCrash, goSource, splitLines } from './crash-report.ts';
 import type { Reply } from './reply.ts';
@@ -19,7 +20,7 @@ export class ProgramError extends PlacedError {
    * the location in its code, if known.
    */
   constructor(message: string, line: string, stderr: string, source = '') {
-    const lines = excerpt(splitLines(stderr)).map((each) => truncate(each));
+    const lines = excerpt(splitLines(stderr)).map((each) => truncate(portableText(each)));
     const output = lines.length === 0 ? '' : `; stderr: ${lines.join(' | ')}`;
     super(message, `${source === '' ? '' : `${source}, on `}the line ${truncate(line)}${output}`);
   }

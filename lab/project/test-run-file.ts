@@ -4,6 +4,7 @@
  */
 import { z } from 'zod';
 import { jsonText } from '../../lib/errors.ts';
+import { relativePath } from '../../lib/portable-paths.ts';
 import { MAX_STRING, parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { checkFormat, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, hash, int, text } from '../../sim/schedule/file/fields.ts';
@@ -57,5 +58,6 @@ export function parseTestRunFile(input: string, source: string): TestRunFile {
 }
 
 export function printTestRunFile(file: TestRunFile): string {
-  return `${jsonText({ format: TEST_RUN_FORMAT, formatVersion: TEST_RUN_VERSION, ...file }, 2)}\n`;
+  const fields = { ...file, directory: relativePath(file.directory) };
+  return `${jsonText({ format: TEST_RUN_FORMAT, formatVersion: TEST_RUN_VERSION, ...fields }, 2)}\n`;
 }

@@ -9,16 +9,30 @@ import type { Violation } from './violation.ts';
  * @throws RaftSimError E_USAGE if `violation` is not a violation.
  */
 export function signatureOf(violation: Violation): string {
-  const { property, kind, code, facts } = violation;
+  const { property, kind, code, facts, localFacts = {} } = violation;
   if (kind === 'liveness') return property;
   const parts = Object.keys(facts)
     .sort()
     .flatMap((name) => {
       const value = facts[name];
       if (value === undefined) return [];
-      return typeof value === 'string' ? [`${name}=${withoutNumbers(value)}`] : [name];
+      if (typeof value !== 'string') return [name];
+      // Even a relative path depends on the working directory.
+      const text = Object.hasOwn(localFacts, name) ? value.replaceAll(FOLDERS, '') : value;
+      return [`${name}=${withoutNumbers(text)}`];
     });
   return `${property}: ${[code, ...parts].join(' ')}`;
+}
+
+/** The part of a word up to its last slash. */
+const FOLDERS = /(?<![^\s'"(])[^\s'"(]*[/\\]/g;
+
+/** Returns the `identity` of `violation` as the baselines of 0.15.0 and earlier have it, with absolute paths. */
+export function localIdentity(identity: string, { facts, localFacts = {} }: Violation): string {
+  return Object.entries(localFacts).reduce((text, [name, local]) => {
+    const portable = withoutNumbers(String(facts[name]).replaceAll(FOLDERS, ''));
+    return text.replace(`${name}=${portable}`, () => `${name}=${withoutNumbers(local)}`);
+  }, identity);
 }
 
 /**

@@ -3,6 +3,7 @@ import { formatSeeds } from '../../../campaign/engine/seed-set.ts';
 import { NO_REGRESSIONS } from '../../../campaign/corpus/round.ts';
 import { rulesOf } from '../../../campaign/coverage/gaps.ts';
 import type { FuzzOutcome } from '../../../campaign/kinds/fuzz/fuzz.ts';
+import { withRelativeFile } from '../../../lib/portable-paths.ts';
 import { originOf } from '../../../project/config/under-test.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
@@ -69,7 +70,7 @@ function coverageJson(outcome: FuzzOutcome, scenario: Scenario, summary: FuzzSum
   const file = {
     format: COVERAGE_FORMAT,
     formatVersion: COVERAGE_VERSION,
-    peer: originOf(peer),
+    peer: withRelativeFile(originOf(peer)),
     ...summary.verdict,
     scenario: spec.scenario,
     peersMin: spec.peersMin,

@@ -1,6 +1,6 @@
 /** For every campaign kind and every split, merge prints and writes what one machine would have. */
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -94,6 +94,8 @@ async function told(words: string, results: string, written = ''): Promise<Told>
   const { code, out } = await run(...args.map((word) => word.replace('FOLDER', folder)));
   const timeless = (text: string): string =>
     withoutSpeed(text)
+      .replaceAll(relative('.', folder), folder)
+      .replaceAll(relative('.', results), results)
       .replaceAll(folder, 'FOLDER')
       .replaceAll(new RegExp(`${results}(?:/[0-9]+)?`, 'g'), 'RESULTS')
       .replaceAll(/"(?:elapsedMs|seconds)": [0-9.e-]+/g, '')

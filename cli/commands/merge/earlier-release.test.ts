@@ -1,6 +1,6 @@
 /** What `merge`, `--resume` and `--since` do with the results of an earlier release. */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { edit } from '../../../test/journals.ts';
@@ -46,8 +46,9 @@ describe('merge', () => {
       undefined,
       expect.stringMatching(BY_RELEASE),
     ]);
+    const near = relative('.', file!);
     expect(report.failures).toMatchObject([
-      { property: 'Vote Once', file, commands: { replay: expect.stringContaining(file!) } },
+      { property: 'Vote Once', file: near, commands: { replay: expect.stringContaining(near) } },
     ]);
     expect(contentsOf(folder)).toEqual(before);
   });
