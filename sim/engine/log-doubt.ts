@@ -3,10 +3,10 @@
  * class holds writes in a queue of its own, so a violation that may come from the difference is withheld.
  */
 import type { NodeFacts } from '../node/node.ts';
-import type { InvariantContext } from './invariant.ts';
-import { invariantOf } from './invariants/index.ts';
-import { observationsOf, observes } from './observations.ts';
-import type { Violation } from './violation.ts';
+import type { InvariantContext } from '../check/invariant.ts';
+import { invariantOf } from '../check/invariants/index.ts';
+import { observationsOf, observes } from '../check/observations.ts';
+import type { Violation } from '../check/violation.ts';
 
 /** What a run has shown so far about the inferred logs of its servers. */
 export interface LogDoubt {
