@@ -229,7 +229,9 @@ export class ConnectionNetwork extends Network {
     if (!sender.up || sender.incarnation !== envelope.fromIncarnation) return;
     if (!peer.inputs.includes('sendFailed')) return;
     const event = nodeEvent(sender, EventKind.SendFailed, nowUs, envelope.number, envelope);
-    queue.push(event, BREAK_TIE);
+    if (sender.blockedOn === 0) return queue.push(event, BREAK_TIE);
+    this.unaware.add(envelope.from * this.stride + envelope.to);
+    sender.backlog.push(event);
   }
 
   /** Schedules a timeout that breaks the connection if it is still stalled by then. */
