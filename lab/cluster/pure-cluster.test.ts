@@ -80,3 +80,22 @@ test('skipping no-ops does not hide a commit without a majority', async () => {
   });
   expect(report.failure).toContain('expected no commit of index 4 without a majority');
 });
+
+const RENAMED = {
+  RequestVoteReply: 'Ballot',
+  AppendEntriesReply: 'Progress',
+  Heartbeat: 'Callback',
+};
+const renamed = (name) => RENAMED[name] ?? name;
+
+test.each([
+  ['declared meanings', (meaning) => meaning],
+  ['no meanings', () => null],
+])('the RPCs of a peer with %s do not depend on the names of its messages', async (_, declare) => {
+  const kinds = Object.entries(raft.kinds).map(([name, it]) => [renamed(name), declare(it)]);
+  const kind = (message) => renamed(raft.kind(message));
+  const peer = { ...raft, kinds: Object.fromEntries(kinds), kind };
+  const { rpcs } = await reportOf('TestCount2B', raft);
+  expect(rpcs).toBeGreaterThan(0);
+  expect(await reportOf('TestCount2B', peer)).toMatchObject({ passed: true, rpcs });
+});

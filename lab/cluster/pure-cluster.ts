@@ -2,12 +2,13 @@
 import type { LogEntry, Peer, PeerId, PeerMessage, Snapshot } from '../../contract/peer.ts';
 import { requestOf } from '../../sim/node/clients.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
+import type { Envelope } from '../../sim/node/envelope.ts';
+import { ANY_INCARNATION } from '../../sim/node/events.ts';
 import type { ProposalOutcome } from '../../sim/node/step.ts';
 import type { LabCommand, StartResult, StateResult } from '../api/api.ts';
 import { CommandIndexes } from './command-indexes.ts';
 import { SimulatedCluster, type ClusterOptions } from './simulated-cluster.ts';
 import { messageBytes, stateBytes } from '../network/rpc-meter.ts';
-import { completePeer } from '../../sim/peer/complete-peer.ts';
 
 export interface PureClusterOptions<S, M extends PeerMessage> extends ClusterOptions<M> {
   readonly peer: Peer<S, M>;
@@ -15,11 +16,26 @@ export interface PureClusterOptions<S, M extends PeerMessage> extends ClusterOpt
 
 export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M> {
   private readonly indexes = new CommandIndexes();
+  /** Whether each message without a declared meaning is a reply, by its number. */
+  private readonly replies = new Map<number, boolean>();
 
   constructor(options: PureClusterOptions<S, M>) {
-    const { peer } = options;
-    const calls = { isReply: replyPredicate(peer), bytesOf: messageBytes };
-    super(peer, calls, undefined, options);
+    const isReply = (envelope: Envelope<M>): boolean => this.isReply(envelope);
+    super(options.peer, { isReply, bytesOf: messageBytes }, undefined, options);
+  }
+
+  /** Without a declared meaning, a reply is what a server sends back when it handles a request. */
+  private isReply({ kind, number, from, answers }: Envelope<M>): boolean {
+    const { nodes, peer, underWay } = this.simulation;
+    const meaning = peer.meanings[kind] ?? null;
+    if (meaning !== null) return meaning.endsWith(' reply');
+    if (!this.replies.has(number)) {
+      // If the message has waited for a write, its cause is unknown. Mostly, only leaders get replies.
+      const handled = underWay?.envelope ?? null;
+      const followsReply = handled ? this.isReply(handled) : nodes[from]!.view.role === 'leader';
+      this.replies.set(number, answers !== ANY_INCARNATION && !followsReply);
+    }
+    return this.replies.get(number)!;
   }
 
   override start(i: number, command: LabCommand): StartResult {
@@ -110,18 +126,6 @@ export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M
 
 const HIDDEN_ENTRIES =
   "the peer appends entries that are not commands, such as no-ops; this test skipped their indexes, which the course's own tests do not";
-
-const REPLY_NAME = /(reply|response|resp|result|answer|ack)$/i;
-
-/**
- * Recognises replies by the name of their kind. The network treats replies differently from
- * requests, so a better rule would change the runs of stored seeds.
- */
-function replyPredicate<S, M extends PeerMessage>(peer: Peer<S, M>): (message: M) => boolean {
-  const complete = completePeer(peer);
-  const replies = complete.messageKinds.map((kind) => REPLY_NAME.test(kind));
-  return (message) => replies[complete.messageKind(message)]!;
-}
 
 /** Returns the bytes that the harness stored in a snapshot. */
 function snapshotContent({ data }: Snapshot): Uint8Array {

@@ -18,10 +18,14 @@ export class RpcMeter<M extends PeerMessage> implements Observer<M> {
   bytes = 0;
   /** Requests delivered to the current incarnation of each server, by peer id. */
   private readonly handled: number[];
-  private readonly isReply: (message: M) => boolean;
+  private readonly isReply: (envelope: Envelope<M>) => boolean;
   private readonly bytesOf: (message: M) => number;
 
-  constructor(servers: number, isReply: (message: M) => boolean, bytesOf: (message: M) => number) {
+  constructor(
+    servers: number,
+    isReply: (envelope: Envelope<M>) => boolean,
+    bytesOf: (message: M) => number,
+  ) {
     this.bytesOf = bytesOf;
     this.handled = Array.from({ length: servers + 1 }, () => 0);
     this.isReply = isReply;
@@ -36,17 +40,17 @@ export class RpcMeter<M extends PeerMessage> implements Observer<M> {
     this.handled[peer] = 0;
   }
 
-  onSend({ message }: Envelope<M>): void {
-    if (!this.isReply(message)) {
+  onSend(envelope: Envelope<M>): void {
+    if (!this.isReply(envelope)) {
       this.calls++;
-      this.bytes += this.bytesOf(message);
+      this.bytes += this.bytesOf(envelope.message);
     }
   }
 
   onEvent({ event, discarded }: Happening<M>): void {
     if (event.envelope !== null && discarded === null) {
       const { message } = event.envelope;
-      if (this.isReply(message)) this.bytes += this.bytesOf(message);
+      if (this.isReply(event.envelope)) this.bytes += this.bytesOf(message);
       else this.handled[event.node]!++;
     }
   }

@@ -40,7 +40,7 @@ export interface RpcNetworkOptions<M extends PeerMessage> {
   readonly kinds: Kinds;
   readonly seed: Seed;
   /** Whether a message answers a request of its receiver. */
-  readonly isReply: (message: M) => boolean;
+  readonly isReply: (envelope: Envelope<M>) => boolean;
 }
 
 export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
@@ -73,8 +73,8 @@ export class RpcNetwork<M extends PeerMessage = PeerMessage> extends Network {
     envelope: Envelope,
     word: number,
   ): SendOutcome {
-    const { from, to, incarnation, message } = envelope;
-    const isReply = this.options.isReply(message as M);
+    const { from, to, incarnation } = envelope;
+    const isReply = this.options.isReply(envelope as Envelope<M>);
     const reached = isReply ? !this.isCut(to, from) : this.reaches(from, to);
     if (!reached) {
       tally.struck(MESSAGE_CUT);
