@@ -99,8 +99,11 @@ function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
 
 function keysOf(object: object): (string | symbol)[] {
   if (ArrayBuffer.isView(object)) return [];
+  // Freezing gives a Map or a Set hidden methods of its own, which are no part of its content.
+  const kind = kindOf(object);
+  const isCollection = kind === 'Map' || kind === 'Set';
   // In V8, these two calls together are faster than `Reflect.ownKeys`.
-  const names = Object.getOwnPropertyNames(object);
+  const names = isCollection ? Object.keys(object) : Object.getOwnPropertyNames(object);
   const symbols = Object.getOwnPropertySymbols(object);
   return symbols.length === 0 ? names : [...names, ...symbols];
 }

@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import { nondeterminism } from '../../api/fuzz.ts';
 import { run } from '../../api/run.ts';
 import { replay } from '../../campaign/failures/replay.ts';
+import { Freezer } from '../../lib/values/freeze.ts';
 import { raft } from '../../raft/index.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { watchStates } from './changed-states.ts';
@@ -102,6 +103,32 @@ test.each([
   const early = watchStates({ ...model, initial });
   initial.key.memo = value;
   expect(early.hasChanged()).toBe(isChange);
+});
+
+class Tags extends Set {}
+class Account {
+  limits = new Map([['day', 1]]);
+}
+
+test.each([
+  ['a Map', () => new Map([[1, 1]]), (map) => Map.prototype.set.call(map, 1, 2)],
+  ['a Set', () => new Set([1]), (set) => Set.prototype.add.call(set, 2)],
+  ['a subclass of Set', () => new Tags([1]), (set) => Set.prototype.clear.call(set)],
+  [
+    'a Set in a Map in a list',
+    () => [new Map([[1, new Set()]])],
+    ([map]) => Set.prototype.add.call(map.get(1), 2),
+  ],
+  ['a Map in an instance', () => new Account(), ({ limits }) => Map.prototype.clear.call(limits)],
+  ['bytes in a Map', () => new Map([[1, new Uint8Array(1)]]), (map) => map.get(1).fill(1)],
+  ['a Date in a Set', () => new Set([new Date(0)]), (set) => [...set][0].setTime(1)],
+])('freezing %s is no change, and does not hide one', (_, make, change) => {
+  const initial = make();
+  const early = watchStates({ ...model, initial });
+  new Freezer((kind) => new Error(kind)).freeze(initial);
+  expect(early.hasChanged()).toBe(false);
+  change(initial);
+  expect(early.hasChanged()).toBe(true);
 });
 
 test('E_NONDETERMINISM has the note too', () => {
