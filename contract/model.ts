@@ -36,8 +36,8 @@ export interface Operation<I = unknown, O = unknown> {
  * Inputs, outputs and states are immutable data, which may hold Maps, Sets, bigints, bytes and class
  * instances. An output that cannot be compared is refused with RaftSimError E_USAGE.
  *
- * The check skips states that it has seen before, and two Maps or Sets with a different order count as
- * different. With many keys it therefore becomes slow, unless the model has `part`.
+ * The check skips states that it has seen before. With many keys it becomes slow, unless the model has `part`.
+ * With `nextStates`, two Maps or Sets in another order count as different states, so prefer a sorted list.
  *
  * @example
  * const counter: Model<number, 'add' | 'get', number> = {

@@ -7,18 +7,23 @@
  * If the second search takes too long, some pairs of merged states get the same operations. If each pair
  * answers alike, the rejection stands, and is reported as likely but not proven. Otherwise the verdict is
  * `unknown`.
+ *
+ * A hard search among Maps or Sets begins again without their order, for as long as the model ignores that.
  */
 import { withUnread } from '../../lib/values/hidden-content.ts';
 import type { Model, Operation } from '../model/operation.ts';
 import { acceptsOrder, answerDifferently } from './merged-states.ts';
+import { largestSizeIn, OrderBlind } from './order-blind.ts';
 import { HEAD_START, type PartitionSearch } from './partition-search.ts';
 import { Search } from './search.ts';
 import { BranchingTransitions, ModelTransitions, type Merging } from './transitions.ts';
 
 export class ConfirmedSearch implements PartitionSearch {
-  private readonly model: Model;
+  private readonly given: Model;
+  private blind: OrderBlind | null = null;
+  private mayIgnoreOrder: boolean;
   private readonly operations: readonly Operation[];
-  private readonly merging: Search<ModelTransitions>;
+  private merging: Search<ModelTransitions>;
   private exact: Search<ModelTransitions> | null = null;
   /** The result of the merging search; null while it is running. */
   private unconfirmed: boolean | null = null;
@@ -29,9 +34,21 @@ export class ConfirmedSearch implements PartitionSearch {
   /** `operations` are in order of invocation. */
   constructor(model: Model, operations: readonly Operation[], isBrief: boolean) {
     this.isBrief = isBrief;
-    this.model = model;
+    this.given = model;
+    this.mayIgnoreOrder = model.nextStates === undefined;
     this.operations = operations;
     this.merging = this.begin('visible');
+  }
+
+  private get model(): Model {
+    return this.blind?.model ?? this.given;
+  }
+
+  private restart(blind: OrderBlind | null): void {
+    this.blind = blind;
+    this.merging = this.begin('visible');
+    this.exact = null;
+    this.unconfirmed = null;
   }
 
   private begin(merging: Merging): Search<ModelTransitions> {
@@ -53,8 +70,20 @@ export class ConfirmedSearch implements PartitionSearch {
   }
 
   advance(steps: number): boolean | null {
+    if (this.mayIgnoreOrder && this.steps > HEAD_START * this.operations.length) {
+      this.mayIgnoreOrder = false;
+      if (this.merging.transitions.states.some((state) => largestSizeIn(state) > 1))
+        this.restart(new OrderBlind(this.given));
+    }
+    const outcome = this.search(steps);
+    if (this.blind?.hasFailed !== true) return outcome;
+    this.restart(null);
+    return null;
+  }
+
+  private search(steps: number): boolean | null {
     const { merging, model, operations } = this;
-    const { lookalikes, states } = merging.transitions;
+    const { lookalikes } = merging.transitions;
     // A wrong merge can turn an easy history into a hard one, so the exact search gets an early try.
     const headStart = HEAD_START * operations.length;
     const hasTried = (this.exact?.steps ?? 0) > headStart;
@@ -68,8 +97,12 @@ export class ConfirmedSearch implements PartitionSearch {
     const before = search.steps;
     const outcome = search.advance(steps);
     this.steps += search.steps - before;
-    if (isExact || outcome === null || lookalikes.length === 0) return outcome;
-    const order = merging.path.map(([at, state]) => [operations[at]!, states[state]] as const);
+    if (outcome === null) return null;
+    const { states } = search.transitions;
+    const order = search.path.map(([at, state]) => [operations[at]!, states[state]] as const);
+    if (outcome) this.blind?.confirmAcceptance(order);
+    else this.blind?.confirmRejection();
+    if (isExact || lookalikes.length === 0) return outcome;
     if (outcome && acceptsOrder(model, order)) return true;
     this.unconfirmed = outcome;
     return null;
@@ -79,6 +112,6 @@ export class ConfirmedSearch implements PartitionSearch {
     if (this.unconfirmed !== false) return false;
     const { states, lookalikes } = this.merging.transitions;
     const lists = [states, lookalikes, this.exact?.transitions.states ?? []];
-    return !answerDifferently(this.model, this.operations, lists);
+    return !answerDifferently(this.model, this.operations, lists) && !this.blind?.hasFailed;
   }
 }

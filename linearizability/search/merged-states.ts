@@ -70,7 +70,7 @@ function resultOf(model: Model, state: unknown, operation: Operation): string {
   }
 }
 
-function keyOf(state: unknown): string {
+export function keyOf(state: unknown): string {
   return visibleKey(state, 'fields').text;
 }
 
