@@ -28,9 +28,16 @@ export interface ClientTurn<M = unknown> {
   readonly nowMs?: number | undefined;
 }
 
-/** A client operation in the log. Clients retry, so the same request may appear more than once. */
+/**
+ * A client operation in the log. A client has one request open at a time. It retries, so a request may appear
+ * more than once, and even after the client's next one. The answer to such a late copy is not checked.
+ */
 export interface ClientRequest<I = unknown> {
   readonly client: number;
+  /**
+   * Numbers the client's requests from 1, without gaps. It may differ from the `sequence` of the
+   * {@link ClientTurn}, which also counts reads and operations that never reach the log.
+   */
   readonly sequence: number;
   readonly input: I;
 }

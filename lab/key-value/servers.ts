@@ -75,8 +75,7 @@ const POLL_MS = 15;
 /** A handler gives up after this long, because its server may be isolated forever. */
 const HANDLER_TIMEOUT_MS = 10_000;
 
-/** A clerk has one request in flight, so each session remembers one result. */
-const replica = withSessions(keyValueModel, { remembered: 1 });
+const replica = withSessions(keyValueModel);
 
 /**
  * Snapshots are taken at multiples of this index. With many clients the log is always over the

@@ -62,6 +62,6 @@ test("other clients' requests expire a session, and its commands are not applied
     return answer;
   };
   expect([ask(1, 1), ask(2, 1), ask(1, 1), ask(2, 2), ask(2, 3)]).toEqual([1, 2, 1, 3, 4]);
-  expect(state.sessions[1]).toEqual([]);
+  expect(state.sessions[1]).toBeNull();
   expect([ask(1, 1), ask(1, 2), ask(1, 1)]).toEqual([undefined, 5, undefined]);
 });

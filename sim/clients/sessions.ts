@@ -7,7 +7,6 @@
 import type { ClientRequest, Replica, Service } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { REMEMBERED_REPLIES } from '../node/clients.ts';
 
 interface SessionReply {
   readonly sequence: number;
@@ -16,8 +15,8 @@ interface SessionReply {
 
 export interface WithSessions {
   readonly object: unknown;
-  /** The stored replies of each client, newest request first. */
-  readonly sessions: readonly (readonly SessionReply[])[];
+  /** The reply to each client's latest request, or null if the client has no session. */
+  readonly sessions: readonly (SessionReply | null)[];
 }
 
 export function hasSessions(state: unknown): state is WithSessions {
@@ -26,48 +25,20 @@ export function hasSessions(state: unknown): state is WithSessions {
 
 /** The session logic, split up so that a planted bug can replace one piece. */
 export interface SessionRules {
-  /** The number of replies kept per client, which bounds its outstanding requests. */
-  readonly remembered: number;
-  /** Returns the stored reply if the request was already applied, otherwise null. */
-  answered(
-    answers: readonly SessionReply[],
-    request: ClientRequest,
-  ): { readonly output: unknown } | null;
+  /** Returns the reply to a request that was already applied, otherwise null. */
+  answered(latest: SessionReply, request: ClientRequest): { readonly output: unknown } | null;
   /** Returns the state to store in a snapshot. */
   capture(state: WithSessions): WithSessions;
 }
 
 const standard: SessionRules = {
-  remembered: REMEMBERED_REPLIES,
-  answered(answers, { sequence }) {
-    if (answers.length === 0 || answers[0]!.sequence < sequence) return null;
-    const known = answers.find((answer) => answer.sequence === sequence);
-    if (known !== undefined) return known;
-    // A request older than all stored replies may already have been applied. It is not applied now,
-    // and the client gets no result.
-    const isForgotten = answers.length === this.remembered && sequence < answers.at(-1)!.sequence;
-    return isForgotten ? { output: undefined } : null;
+  answered(latest, { sequence }) {
+    if (sequence > latest.sequence) return null;
+    // A client has one request open at a time, so it no longer waits for an older one.
+    return sequence === latest.sequence ? latest : { output: undefined };
   },
   capture: (state) => state,
 };
-
-function withAnswer(
-  answers: readonly SessionReply[],
-  answer: SessionReply,
-  max: number,
-): readonly SessionReply[] {
-  // Fast path: clients almost always send their requests in order.
-  const [first] = answers;
-  if (first === undefined) return [answer];
-  if (first.sequence < answer.sequence) {
-    const newer = answers.slice();
-    for (let i = Math.min(answers.length, max - 1); i > 0; i--) newer[i] = answers[i - 1]!;
-    newer[0] = answer;
-    return newer;
-  }
-  const place = answers.findIndex(({ sequence }) => sequence < answer.sequence);
-  return answers.toSpliced(place < 0 ? answers.length : place, 0, answer).slice(0, max);
-}
 
 /** Wraps a service in sessions, so that no request is applied twice. */
 export function withSessions(
@@ -79,14 +50,13 @@ export function withSessions(
     initial: { object: service.initial, sessions: [] },
     apply(state, request) {
       const { client, sequence, input } = request;
-      const answers = state.sessions[client] ?? [];
-      const before = rules.answered(answers, request);
+      const latest = state.sessions[client] ?? null;
+      const before = latest && rules.answered(latest, request);
       if (before !== null) return [state, before.output];
       const [object, output] = service.apply(state.object, input);
       const sessions = state.sessions.slice();
-      // A client that this replica has not seen yet has no stored replies.
-      while (sessions.length <= client) sessions.push([]);
-      sessions[client] = withAnswer(answers, { sequence, output }, rules.remembered);
+      while (sessions.length <= client) sessions.push(null);
+      sessions[client] = { sequence, output };
       return [{ object, sessions }, output];
     },
     read: ({ object }, input) => service.apply(object, input)[1],
@@ -177,14 +147,14 @@ export function withExpiringSessions<S, I, O>(
         return [state, undefined];
       const [{ object, sessions: all }, output] = lasting.apply(state, request);
       const now = state.now + 1;
-      const clients = all.map(([newest], client) => {
+      const clients = all.map((newest, client) => {
         const known = state.clients[client] ?? UNKNOWN;
         if (client === request.client) return { ...known, askedAt: now };
-        const expires = newest !== undefined && now - known.askedAt >= idleRequests;
+        const expires = newest !== null && now - known.askedAt >= idleRequests;
         return expires ? { ...known, expired: newest.sequence } : known;
       });
-      const sessions = all.map((answers, i) =>
-        answers.filter(({ sequence }) => sequence > clients[i]!.expired),
+      const sessions = all.map((newest, i) =>
+        newest !== null && newest.sequence > clients[i]!.expired ? newest : null,
       );
       return [{ object, sessions, now, clients }, output];
     },

@@ -51,8 +51,6 @@ function list(ids: readonly PeerId[]): string {
 const MAX_RECOGNISED_SEQUENCE = 1_000;
 /** The maximum number of clients, not counting recovery probes. */
 export const MAX_CLIENTS = 100;
-/** The standard sessions keep this many replies for each client. */
-export const REMEMBERED_REPLIES = 8;
 /** The recovery sends single requests under this client number and the 16 after it. */
 export const OPERATOR_CLIENT = 110;
 
