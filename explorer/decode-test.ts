@@ -23,6 +23,7 @@ export function toRun(data: TestRunData): RunData {
     servers,
     length,
     verdict: message === undefined ? 'pass' : 'violation',
+    verdictText: 'pass',
     violation: message === undefined ? null : { ...failure, message, node: 0, at: length - 1 },
     conflict: null,
     timedFrom: 0,

@@ -55,6 +55,7 @@ class PackedRun implements RunData {
   readonly length: number;
   readonly hash: string;
   readonly verdict: RunData['verdict'];
+  readonly verdictText: string;
   readonly violation: RunData['violation'];
   readonly conflict: RunData['conflict'];
   readonly opensAt: RunData['opensAt'];
@@ -87,6 +88,7 @@ class PackedRun implements RunData {
     this.length = header.length;
     this.hash = header.hash;
     this.verdict = header.verdict;
+    this.verdictText = header.verdictText;
     this.violation = header.violation;
     this.conflict = header.conflict;
     this.opensAt = header.opensAt;

@@ -17,6 +17,7 @@ import { changesOf, type Change } from '../record/changes.ts';
 import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
 import { describeStretch } from '../record/format/notes.ts';
 import { fatesOf } from '../record/message-fate.ts';
+import { describeVerdict } from '../record/format/verdict.ts';
 import type { Recording } from '../record/recording.ts';
 import { untracedHistory } from '../record/history/history.ts';
 import { describeChanges, unseenIn } from '../record/format/unseen.ts';
@@ -111,6 +112,7 @@ function buildHeader<S, M extends PeerMessage>(
     length,
     hash: result.hash,
     verdict: result.verdict,
+    verdictText: describeVerdict(result),
     violation: violationData(recording),
     conflict: conflictOnPage(recording, findings),
     opensAt,

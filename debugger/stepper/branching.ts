@@ -1,6 +1,7 @@
 /** Commands that ask "what if": each creates a branch and leaves its parent unchanged. */
 import { DISK_ERRORS, type PeerId, type PeerRequest, type RequestId } from '../../contract/peer.ts';
 import { plural } from '../../record/format/format.ts';
+import { describeVerdict } from '../../record/format/verdict.ts';
 import type { WhatIf } from '../branch.ts';
 import { describePosition, type BranchPoint, type Line, type Session } from '../session.ts';
 import {
@@ -33,10 +34,9 @@ function branch(stepping: Stepping, make: () => Line): void {
     const same = parent?.property === violation.property ? 'still' : 'now';
     io.out(`  ${same} a violation of ${violation.property}: ${violation.message}`, 'red');
   } else {
-    // The parent ended at its violation; what would have followed is unknown.
-    const was =
-      parent === null ? '' : `: no violation of ${parent.property} up to where the other run ended`;
-    io.out(`  verdict ${result.verdict}${was}`, 'green');
+    const isPass = result.verdict === 'pass';
+    const was = isPass && parent !== null ? `: no violation of ${parent.property}` : '';
+    io.out(`  verdict ${describeVerdict(result)}${was}`, isPass ? 'green' : undefined);
   }
   io.out(`  ${recording.length} events${skipped}`);
   stepping.showMove(-1);
@@ -197,7 +197,7 @@ export const BRANCHING: readonly StepperCommand[] = [
   {
     names: ['part', 'partition'],
     usage: 'n1,n2 [K]',
-    help: 'no message crosses between these servers and the others, for K decisions or to the end',
+    help: 'no message crosses between these servers and the others, for K decisions or until the recovery',
     run: (stepping, args) => {
       const { size } = stepping.session.recording;
       const side = (args[0] ?? '').split(',').map((each) => parseServer('part', each, size));
@@ -209,7 +209,7 @@ export const BRANCHING: readonly StepperCommand[] = [
   {
     names: ['cut'],
     usage: '',
-    help: 'nothing happens from here on; continue with pick, crash, propose',
+    help: 'end the run here, without a verdict; continue with pick, crash, propose',
     run: (stepping) => inject(stepping, { kind: 'cut' }),
   },
   {
@@ -230,7 +230,7 @@ export const BRANCHING: readonly StepperCommand[] = [
       for (const { number, origin, recording } of session.lines) {
         const mark = number === session.line.number ? '=> ' : '   ';
         const text = origin === null ? 'the run itself' : describeOrigin(session, origin);
-        const verdict = recording.violation?.property ?? recording.result.verdict;
+        const verdict = recording.violation?.property ?? describeVerdict(recording.result);
         io.out(`${mark}${number}  ${text} (${recording.length} events, ${verdict})`);
       }
     },

@@ -195,6 +195,8 @@ export interface RunData {
   readonly length: number;
   readonly hash: string;
   readonly verdict: 'pass' | 'violation' | 'limit';
+  /** The verdict in words, if there is no violation. */
+  readonly verdictText: string;
   readonly violation: ViolationData | null;
   /** The conflicting facts, or null if there is no violation. */
   readonly conflict: Conflict | null;
@@ -257,6 +259,7 @@ export type RunHeader = Pick<
   | 'length'
   | 'hash'
   | 'verdict'
+  | 'verdictText'
   | 'violation'
   | 'conflict'
   | 'opensAt'

@@ -5,6 +5,7 @@
 import { basename } from 'node:path';
 import type { DebugProtocol as Dap } from '@vscode/debugprotocol';
 import { NONE, type PeerId } from '../../../contract/peer.ts';
+import { describeVerdict } from '../../../record/format/verdict.ts';
 import { rejectArgument } from '../../../debugger/stepper/command.ts';
 import { eventLine } from '../../../debugger/stepper/event-line.ts';
 import { countBelow } from '../../../lib/arrays.ts';
@@ -110,7 +111,7 @@ export function scheduleText({ session }: Debuggee, sourceReference: number): st
   const { violation, result, events } = recording;
   const end =
     violation === null
-      ? `verdict ${result.verdict}`
+      ? `verdict ${describeVerdict(result)}`
       : `VIOLATION of ${violation.property}: ${violation.message}`;
   return [...events.map(({ number }) => eventLine(recording, number)), end]
     .map((line) => printable(line))

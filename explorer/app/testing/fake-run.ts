@@ -52,6 +52,7 @@ export function fakeRun(given: FakeRun): RunData {
     length: events.length,
     hash: '0',
     verdict: given.violation ? 'violation' : 'pass',
+    verdictText: 'pass',
     violation: given.violation ? fakeViolation(given.violation) : null,
     conflict: given.conflict ?? null,
     sources: null,

@@ -18,7 +18,7 @@ export function Verdict({ run: { violation, verdict } }: { readonly run: RunData
   return verdict === 'pass' ? (
     <span class="verdict good">✓ No violation</span>
   ) : (
-    <span class="verdict">Inconclusive: a limit was reached</span>
+    <span class="verdict">? No verdict</span>
   );
 }
 

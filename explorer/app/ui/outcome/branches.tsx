@@ -6,6 +6,7 @@ import { branchTitle, type Branches, type Branch, type Origin } from '../common/
 import { EventSummary, Verdict, pixels, Scroller } from '../common/components.tsx';
 
 const SIGNS = { pass: '✓', violation: '✖', limit: '?' };
+const COLOURS = { pass: 'good', violation: 'broken', limit: 'muted' };
 
 /** Lists the original run and its branches, each with its verdict. */
 export function BranchBar({
@@ -27,11 +28,7 @@ export function BranchBar({
             title={origin?.text}
             onClick={() => each !== current && show(each)}
           >
-            <span
-              class={verdict === 'violation' ? 'broken' : 'good'}
-              role="img"
-              aria-label={verdict}
-            >
+            <span class={COLOURS[verdict]} role="img" aria-label={verdict}>
               {SIGNS[verdict]}
             </span>{' '}
             <b>{branchTitle(each)}</b>
@@ -61,7 +58,7 @@ interface ComparisonProps {
 
 /** Describes the outcome of a branch relative to its parent. */
 export function outcomeText(
-  { violation, timedFrom, length }: RunData,
+  { violation, verdictText }: RunData,
   { parent, skipped }: Origin,
 ): string {
   const before = parent.scene.run.violation;
@@ -72,11 +69,9 @@ export function outcomeText(
   if (violation !== null) {
     return `${before?.property === violation.property ? 'Still' : 'Now'} violated: ${violation.message}${rest}`;
   }
+  if (verdictText !== 'pass') return `Verdict ${verdictText}.${rest}`;
   if (before === null) return `No violation in this branch either.${rest}`;
-  if (before.kind === 'liveness' && timedFrom === length) {
-    return `${before.property} was not checked. To check it, branch before the heal phase.${rest}`;
-  }
-  return `${before.property} holds${timedFrom < length ? '' : ' up to where the parent ended'}.${rest}`;
+  return `${before.property} holds, to the end of the recovery.${rest}`;
 }
 
 /** Shows a branch next to its parent, scrolled to the first difference. */

@@ -135,7 +135,8 @@ export function Outcome({ branches, at, open, go, onSource, commands }: Props) {
 const MAX_LEADERS = 12;
 
 /** States how thoroughly a passing run was checked. */
-function checksText({ invariants, length }: RunData): string {
+function checksText({ invariants, length, verdictText }: RunData): string {
+  if (verdictText !== 'pass') return `Verdict ${verdictText}.`;
   const checks = invariants.reduce((sum, { evaluations }) => sum + evaluations, 0);
   return `${plural(invariants.length, 'invariant')} held over ${plural(length, 'event')} (${plural(checks, 'check')}).`;
 }
