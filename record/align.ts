@@ -40,15 +40,26 @@ export interface Alignment {
 /**
  * Matches the events of two runs in linear time. `areAlike` decides whether two matched events
  * have the same outcome. If either run is a list of decisions, an event that contains several
- * decisions gets one row for each.
+ * decisions gets one row for each. `added` is an event of `b` that is known to have no counterpart.
  *
  * @example
  * const { rows, first } = align(session.lines[0].recording, session.recording);
  */
-export function align(a: Recording, b: Recording, areAlike = haveSameOutcome): Alignment {
-  if ((a.schedule.decisions ?? b.schedule.decisions) === undefined) return match(a, b, areAlike);
+export function align(
+  a: Recording,
+  b: Recording,
+  areAlike = haveSameOutcome,
+  added = -1,
+): Alignment {
+  const [healOfA, healOfB] = [healOf(a), healOf(b)];
+  // Events are counted at each server, so those of a recovery would stand in for missing earlier ones.
+  const mayPair = (x: number, y: number): boolean => y !== added && (y < healOfB || x >= healOfA);
+  if ((a.schedule.decisions ?? b.schedule.decisions) === undefined)
+    return match(a, b, areAlike, mayPair);
   const [left, right] = [twinOf(a), twinOf(b)];
-  const { rows, first } = match(left, right, areAlike);
+  const { rows, first } = match(left, right, areAlike, (x, y) =>
+    mayPair(eventForTwin(a, left, x), eventForTwin(b, right, y)),
+  );
   const inRuns = (row: Row): Row => ({
     a: eventForTwin(a, left, row.a),
     b: eventForTwin(b, right, row.b),
@@ -57,13 +68,29 @@ export function align(a: Recording, b: Recording, areAlike = haveSameOutcome): A
   return { rows: rows.map(inRuns), first };
 }
 
+/** The event with which the heal phase begins, or Infinity. */
+function healOf({ events }: Recording): number {
+  return events.find(({ name }) => name === 'heal')?.number ?? Infinity;
+}
+
 function haveSameOutcome(a: Recording, x: number, b: Recording, y: number): boolean {
   return differencesOf(a, x, b, y, 1).length === 0;
 }
 
-function match(a: Recording, b: Recording, areAlike: typeof haveSameOutcome): Alignment {
+function match(
+  a: Recording,
+  b: Recording,
+  areAlike: typeof haveSameOutcome,
+  mayPair: (x: number, y: number) => boolean,
+): Alignment {
   const numbering = new Map<string, number>();
-  const [left, right] = [identifyEvents(a, numbering), identifyEvents(b, numbering)];
+  const left = identifyEvents(a, numbering);
+  const right = new Map<number, IdentifiedEvent>();
+  for (const [id, own] of identifyEvents(b, numbering)) {
+    const other = left.get(id);
+    // No event of the first run has a negative id.
+    right.set(other === undefined || mayPair(other.event, own.event) ? id : -1 - id, own);
+  }
   const onlyRight = [...right].filter(([name]) => !left.has(name)).map(([, { event }]) => event);
   const rows: Row[] = [];
   let next = 0;
@@ -177,18 +204,19 @@ function identifyEvents(
 const twins = new WeakMap<Recording, Recording>();
 
 /**
- * Returns the same run as a list of decisions, cached. In a timed run a server can crash within
- * another event; in the twin, each crash is a separate event. Returns `run` itself if it already
- * consists of decisions or cannot be resumed.
+ * Returns the same run as a list of decisions, cached. In a timed run, and as a heal phase begins, a
+ * server can crash within another event; in the twin, each crash is a separate event. Returns `run`
+ * itself if it needs no twin or cannot be resumed.
  */
 export function twinOf(run: Recording): Recording {
-  const { peer, schedule, canResume } = run;
-  if (schedule.decisions !== undefined || !canResume) return run;
+  const { peer, schedule, canResume, events } = run;
+  const isPlain = schedule.decisions !== undefined && !events[healOf(run)]?.touches.length;
+  if (isPlain || !canResume) return run;
   if (!twins.has(run)) {
     const config = withNonZeroLatency(schedule.config);
     twins.set(
       run,
-      new Recording(peer, withDecisions({ ...schedule, config }, run.decisions, false)),
+      new Recording(peer, withDecisions({ ...schedule, config }, run.decisionsToReplay, false)),
     );
   }
   return twins.get(run)!;

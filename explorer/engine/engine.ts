@@ -53,6 +53,7 @@ export class Engine implements EngineApi {
     const left = session.recording;
     const { number, recording, origin } =
       'pick' in departure ? session.choose(departure.pick) : session.inject(departure.turn);
+    const isAdded = 'turn' in departure && ['crash', 'restart'].includes(departure.turn.kind);
     const commands = this.input.commands.map(({ label, text }) => ({
       label,
       text: text.replace('{hash}', recording.result.hash),
@@ -63,7 +64,7 @@ export class Engine implements EngineApi {
       bytes: packRun(recording, { story: counterexampleLines(recording), commands }),
       position: Math.min(recording.length, origin!.here + 1),
       skipped: origin!.inapplicable.length,
-      alignment: alignWithParent(left, recording),
+      alignment: alignWithParent(left, recording, isAdded ? origin!.here : -1),
     };
   }
 
@@ -98,8 +99,8 @@ export class Engine implements EngineApi {
 }
 
 /** Aligns a branch with its parent, whose events are `a`. See {@link align}. */
-export function alignWithParent(parent: Recording, branch: Recording): Alignment {
-  return align(parent, branch, (a, x, b, y) => rowText(a, x) === rowText(b, y));
+export function alignWithParent(parent: Recording, branch: Recording, added = -1): Alignment {
+  return align(parent, branch, (a, x, b, y) => rowText(a, x) === rowText(b, y), added);
 }
 
 /**
