@@ -92,9 +92,12 @@ export function applyTheme(name: ThemeName): void {
   dataset['theme'] = name;
 }
 
+/** The parts of a view that Back restores. Typing a filter, for example, adds no history. */
+const SELECTION = ['at', 'server', 'message', 'branch'] as const;
+
 /**
  * Keeps the view in the URL fragment. Its numbers are not clamped, because they may refer to a
- * branch that has not run yet.
+ * branch that has not run yet. Each selection gets an entry in the browser's history, for Back.
  */
 export function useView(run: RunData): [View, (change: Partial<View>) => void] {
   const [view, setView] = useState(() => linkedView(run));
@@ -106,8 +109,13 @@ export function useView(run: RunData): [View, (change: Partial<View>) => void] {
   useEffect(() => {
     const hash = printHash(view);
     if (location.hash === hash) return;
+    const linked = linkedView(run);
+    const isNew = SELECTION.some((part) => view[part] !== linked[part]);
     // Debounce, because browsers limit the rate of history updates.
-    const timer = setTimeout(() => history.replaceState(null, '', hash), 60);
+    const timer = setTimeout(
+      () => history[isNew ? 'pushState' : 'replaceState'](null, '', hash),
+      60,
+    );
     return () => clearTimeout(timer);
   }, [view]);
   const change = useCallback((part: Partial<View>) => setView((old) => ({ ...old, ...part })), []);
