@@ -6,6 +6,7 @@
 import type { LogEntry, LogView } from '../../contract/peer.ts';
 import { describeEntry } from '../../sim/node/clients.ts';
 import { sameEntry } from '../../sim/node/commands.ts';
+import { shownTerm } from '../../sim/node/shown-term.ts';
 import type { Packer } from '../columns/pack.ts';
 import { shorten } from '../data/shorten.ts';
 
@@ -27,12 +28,12 @@ export class EntryPool {
     const known = this.known.get(entry);
     if (known !== undefined) return known;
     const command = shorten(describeEntry(entry), COMMAND_LENGTH);
-    const key = `${entry.term} ${command}`;
+    const key = `${shownTerm(entry)} ${command}`;
     let place = this.places.get(key);
     if (place === undefined) {
       place = this.terms.length;
       this.places.set(key, place);
-      this.terms.push(entry.term);
+      this.terms.push(shownTerm(entry));
       this.commands.push(command);
     }
     this.known.set(entry, place);
@@ -164,7 +165,7 @@ export class LogTrack {
   private hasAt(log: LogView, index: number): boolean {
     const mine = this.entries[index - this.base - 1]!;
     const other = log.entryAt(index) ?? MISSING;
-    return mine === other || sameEntry(mine, other);
+    return mine === other || (sameEntry(mine, other) && shownTerm(mine) === shownTerm(other));
   }
 }
 

@@ -1,5 +1,7 @@
 /** Interprets the fields of a server as its vote and its log. */
 import { NONE, type LogEntry, type LogView, type PeerId } from '../../contract/index.ts';
+import { sameEntry } from '../../sim/node/commands.ts';
+import { shownTerm, withShownTerm } from '../../sim/node/shown-term.ts';
 import type { LabCommand } from '../api/api.ts';
 import type { Layout, Reading } from '../api/guest.ts';
 import type { LogEnd } from './messages.ts';
@@ -58,11 +60,26 @@ export function toEntry(command: LabCommand): LogEntry {
   }
 }
 
-/** The log of a server: the applied entries, followed by the entries that `reading` shows. */
+/** Adds the entries of `reading` to `seen`, by index and with their terms for displays. */
+export function noteTerms(seen: Map<number, LogEntry>, [, ...read]: Reading): void {
+  for (const [index, term, command] of read) {
+    const isCommand = typeof command === 'number' || typeof command === 'string';
+    const known = seen.get(index);
+    if (known !== undefined && shownTerm(known) === term) continue;
+    if (isCommand && Number.isSafeInteger(term) && Number(term) > 0)
+      seen.set(index, withShownTerm(toEntry(command), Number(term)));
+  }
+}
+
+/**
+ * The log of a server: the applied entries, followed by the entries that `reading` shows. An entry
+ * that is among those `seen` shows its term.
+ */
 export function logView(
   applied: readonly LogEntry[],
   reading: Reading | null,
   lastKnownTerm: number,
+  seen?: ReadonlyMap<number, LogEntry>,
 ): LogView {
   const count = applied.length;
   const [, ...read] = reading ?? [null];
@@ -89,7 +106,9 @@ export function logView(
     lastTerm,
     entryAt(index) {
       if (index <= snapshotIndex) return undefined;
-      return index <= count ? applied[index - 1] : tail[index - base - 1];
+      const entry = index <= count ? applied[index - 1] : tail[index - base - 1];
+      const withTerm = seen?.get(index);
+      return entry && withTerm && sameEntry(entry, withTerm) ? withTerm : entry;
     },
   };
 }

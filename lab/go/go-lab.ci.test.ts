@@ -348,7 +348,14 @@ describeWithGo('a solution in Go', () => {
           .match(/[/\d]+/g) ?? [],
     );
     // A cell is `index/term`, or only the index if the term is unknown.
-    expect(new Set(cells.map((cell) => cell.split('/').length))).toEqual(new Set([1]));
+    expect(new Set(cells.map((cell) => cell.split('/').length))).toEqual(new Set([2]));
+    // The server's own struct has the true terms.
+    for (let node = 1; node <= recording.size; node++) {
+      const { log, base } = recording.touchAt(node, recording.length).view.state;
+      const { entries, snapshotIndex } = page.serverAt(node, recording.length).log;
+      const terms = entries.slice(base - snapshotIndex).map(({ term }) => term);
+      expect(terms).toEqual(log.slice(1).map(({ Term }) => Term));
+    }
   });
 
   nightlyTest.each([

@@ -9,6 +9,7 @@ import {
 } from '../../contract/peer.ts';
 import type { SendOutcome } from '../../sim/network/network.ts';
 import { describeEntry } from '../../sim/node/clients.ts';
+import { shownTerm } from '../../sim/node/shown-term.ts';
 
 const FATES: Readonly<Record<SendOutcome, string>> = {
   sent: '',
@@ -138,14 +139,15 @@ const MAX_RUNS = 8;
 
 /**
  * Formats a log as the terms of its entries: `1,1,2`. A long run of one term is `1*5`, a snapshot
- * up to index 7 is `[7]`, and an empty log is `-`. If there are many runs, the earlier ones become
- * `..`.
+ * up to index 7 is `[7]`, an unknown term is `?`, and an empty log is `-`. If there are many runs,
+ * the earlier ones become `..`.
  */
 export function compactLog(log: Omit<LogView, 'lastTerm' | 'snapshotTerm'>): string {
   const { snapshotIndex, lastIndex } = log;
-  const runs: { readonly term: number; readonly length: number }[] = [];
+  const runs: { readonly term: number | '?'; readonly length: number }[] = [];
   for (let index = snapshotIndex + 1; index <= lastIndex; index++) {
-    const term = log.entryAt(index)?.term ?? 0;
+    const entry = log.entryAt(index);
+    const term = (entry && shownTerm(entry)) || '?';
     const last = runs.at(-1);
     if (last?.term === term) runs[runs.length - 1] = { term, length: last.length + 1 };
     else runs.push({ term, length: 1 });

@@ -76,12 +76,10 @@ export function nextDisagreement(matrix: LogMatrix, from: number, direction: 1 |
   return all.find((index) => (index - from) * direction > 0) ?? all[0] ?? 0;
 }
 
-/** The last entry of a snapshot is compared by its term only. */
+/** The last entry of a snapshot is compared by its term only, and one of unknown term by its command. */
 function disagree(cells: readonly Cell[]): boolean {
-  const known = cells.filter(
-    ({ kind, term }) => kind === 'entry' || (kind === 'snapshot' && term > 0),
-  );
-  const entries = known.filter(({ kind }) => kind === 'entry');
+  const known = cells.filter(({ term }) => term !== 0);
+  const entries = cells.filter(({ kind }) => kind === 'entry');
   return (
     known.some(({ term }) => term !== known[0]!.term) ||
     entries.some(({ command }) => command !== entries[0]!.command)

@@ -59,7 +59,7 @@ export function LogStrip({ run, at }: { readonly run: RunData; readonly at: numb
                       <span
                         class={`cell ${cell.kind} t${hueOf(cell.term)}${cell.committed ? '' : ' uncommitted'}`}
                       >
-                        {cell.term > 0 && cell.term}
+                        {cell.term > 0 ? cell.term : cell.kind === 'entry' && '?'}
                       </span>
                     </td>
                   );

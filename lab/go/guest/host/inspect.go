@@ -290,11 +290,12 @@ func integer(v reflect.Value) int {
 }
 
 // emitReading reports [vote, [index, term, command]...] as JSON, if it has changed. The entries are
-// those that have not been applied, and at least the last.
+// those that had not been applied at the previous reading, and at least the last.
 func emitReading() {
 	if watched == nil || isReadingCurrent() {
 		return
 	}
+	known := readApplied
 	words, readApplied, hasAllWords = words[:0], lastApplied, true
 	server := reflect.ValueOf(raft)
 	data := appendValue(append(reading[:0], '['), watched[watchVote].in(server), 0)
@@ -307,7 +308,7 @@ func emitReading() {
 			return integer(watched[watchIndex].in(log.Index(position)))
 		}
 		first := log.Len() - 1
-		for first > 0 && indexAt(first-1) > lastApplied {
+		for first > 0 && (indexAt(first-1) > known || indexAt(first-1) > lastApplied) {
 			first--
 		}
 		for i := first; i < log.Len(); i++ {
