@@ -8,6 +8,9 @@ import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import type { AxeResults } from 'axe-core';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
+import { saveRun } from '../project/files/save-run.ts';
+import { Recording } from '../record/recording.ts';
+import { neverElects, STALL } from '../test/branches/peers.ts';
 import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { MAIN } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
@@ -92,6 +95,15 @@ export default defineConfig({
   ],
 });`;
 
+const NEVER_ELECTS = `
+import { raft } from 'raft-sim';
+export default {
+  ...raft,
+  name: 'never-elects',
+  step: (config, state, input) =>
+    input.type === 'message' ? { state, effects: [] } : raft.step(config, state, input),
+};`;
+
 const CALM = ['1', '--scenario', 'calm', '--servers', '1'];
 
 describeInBrowser('what if', () => {
@@ -170,6 +182,39 @@ describeInBrowser('what if', () => {
     await page.getByLabel('Command').fill('node');
     await page.getByRole('button', { name: 'Propose', exact: true }).click();
     expect(await page.textContent('.problem')).toContain('it uses node:fs');
+  });
+
+  test('each branch of a stall is a stall, and Back returns to the previous selection', async () => {
+    writeFileSync(join(folder, 'deaf.mjs'), NEVER_ELECTS);
+    saveRun(neverElects, STALL, join(folder, 'stall.json'));
+    const { events } = new Recording(neverElects, STALL);
+    const at = events.findIndex(({ name }) => name === 'deliver');
+    await explore(['stall.json', '--peer', 'deaf.mjs'], `#event=${at}&sel=n1&tab=what-if`);
+    for (const name of ['Drop', 'Delay', 'Duplicate', 'Crash', 'Propose']) {
+      await depart(name);
+      expect(await page.textContent('.headline')).toContain('Liveness After HealStill violated');
+      await page.waitForURL(/br=/);
+      await page.goBack();
+      await page.waitForSelector('.branches [aria-pressed=true]:has-text("Original run")');
+      expect(await page.inputValue('.place')).toBe(`#${at}`);
+    }
+    expect(await page.locator('.branches .good').count()).toBe(0);
+    await page.getByLabel('Next event').click();
+    await page.waitForURL(new RegExp(`event=${at + 1}`));
+    await page.goBack();
+    await page.waitForFunction((text) => document.querySelector('.place').value === text, `#${at}`);
+  });
+
+  test('a run that was cut has no verdict until its faults stop', async () => {
+    const target = [resolve('docs/bugs/double-vote.json')];
+    program(['step', ...target], 'g 2\ncut\nsave cut.json\n');
+    await explore(['cut.json'], '#event=1&sel=n1&tab=what-if');
+    expect(await page.textContent('.headline')).toContain('No verdict');
+    await depart('Crash');
+    expect(await page.textContent('.headline')).toContain('the run was cut by hand');
+    expect(await page.locator('.brief .good').count()).toBe(0);
+    await page.getByRole('group', { name: 'the faults stop' }).getByRole('button').click();
+    await page.waitForSelector('.headline .good');
   });
 
   nightlyTest('a peer in WebAssembly branches, in the pages of a campaign', async () => {

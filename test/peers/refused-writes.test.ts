@@ -159,8 +159,12 @@ describe('a failed write is reported', () => {
     const stepping = { session, io: { out: () => undefined }, showMove: () => undefined };
     refuse.run(stepping as never, ['n1']);
     const { recording } = session.line;
-    expect(recording.events.map(({ name }) => name)).toEqual(['timer', 'refused']);
-    expect(recording.decisions).toEqual(decisions);
+    expect(recording.events.slice(0, 3).map(({ name }) => name)).toEqual([
+      'timer',
+      'refused',
+      'heal',
+    ]);
+    expect(recording.schedule.decisions).toEqual(decisions);
     expect(() => refuse.run(stepping as never, ['n1', 'tired'])).toThrow(/full, io-error/);
   });
 });
