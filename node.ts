@@ -3,8 +3,9 @@
  * selects it by the condition `node-addons`, because bundlers for a realm or a server also set `node`.
  */
 import { locateEvents } from './project/source/locate.ts';
-import { useLocator } from './api/fuzz.ts';
+import { findTemplateRaft } from './project/source/template.ts';
+import { useNodeParts } from './api/fuzz.ts';
 
 export * from './index.ts';
 
-useLocator(locateEvents);
+useNodeParts({ locate: locateEvents, findTemplateRaft });

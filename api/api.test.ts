@@ -9,9 +9,12 @@ import { registerScenario, scenarioNamed } from '../scenarios/index.ts';
 import { peerUnderTest } from '../scenarios/subject.ts';
 import { runProgramAlone } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
+import { hideWarnings } from '../test/expected-warnings.ts';
 import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 // @isolated: registers a scenario.
+
+hideWarnings('RAFT_SIM_UNTESTED');
 
 describe('run', () => {
   test('returns the same run as replay', async () => {
@@ -56,8 +59,9 @@ describe('fuzz', () => {
     const disabled = expect.objectContaining({ name: 'Vote Once', status: 'disabled' });
     expect(result.notChecked).toContainEqual(disabled);
     expect(result.summary).toMatch(/^PASS: 3 of 3 runs passed/);
-    expect(result.summary).toMatch(/Disabled +Vote Once[^]*Accepted\s+Entries/);
-    expect(result.summary).toMatch(/Not tested +not applicable to this peer: Fresh Reads/);
+    expect(result.summary).toContain('Not tested  Vote Once, Accepted Entries (disabled)');
+    expect(result.untested).toEqual(expect.arrayContaining(['Vote Once', 'Accepted Entries']));
+    expect(result.notChecked.map(({ group }) => group)).not.toContain('audit');
   });
 
   test('stops at the first failure, and shrinks it', () => {

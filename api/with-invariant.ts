@@ -8,7 +8,6 @@ import { allChecks } from '../sim/check/invariants/catalogue.ts';
 import { declareOwnName, type Checked, type StateInvariant } from '../sim/check/invariants/own.ts';
 import { checkPeer } from '../sim/peer/check-peer.ts';
 import { thrownAt } from '../sim/peer/thrown.ts';
-import { checkOptionNames } from './run.ts';
 
 // oxlint-disable-next-line typescript/no-explicit-any -- any state, message and input types
 type AnyPeer = Peer<any, any, any>;
@@ -51,7 +50,7 @@ export function withInvariant<
     'a pure peer or a hosted class, whose states can be read',
   );
   check.function('holds', rule.holds);
-  checkOptionNames(source, rule, ['name', 'statement', 'holds', 'memory', 'remember']);
+  check.known(rule, ['name', 'statement', 'holds', 'memory', 'remember']);
   const { name, statement = '', remember } = rule;
   const isFree = name.trim() !== '' && !allChecks(peer).some((each) => each.name === name);
   check.that('name', name, isFree, 'a name that no other check has');

@@ -26,6 +26,11 @@ export interface Evidence {
   readonly risen?: readonly string[];
   /** Runs that were cut short. */
   readonly limited?: number;
+  /**
+   * Explains each violation that was withheld, because it rests on a guess about a class's log. Those runs
+   * are no part of `limited`.
+   */
+  readonly withheld?: readonly string[];
   /** Whether a limited run hung or ran out of memory. */
   readonly isLost?: boolean;
   /** Whether the repeat of a run differed from it. */
@@ -165,10 +170,12 @@ function* objections(evidence: Evidence, words: Wording): Generator<Objection> {
 
 function* untested(evidence: Evidence): Generator<string> {
   const { runs, failed = 0, known = 0, limited = 0, checks, progress, missing = null } = evidence;
+  const { withheld = [] } = evidence;
+  yield* withheld;
   if (missing !== null) yield `${missing}: no finished result`;
   yield* evidence.unwritten ?? [];
   // A violation or a limit already explains why runs did not get far.
-  if (runs > 0 && failed === 0 && limited === 0) {
+  if (runs > 0 && failed === 0 && limited === 0 && withheld.length === 0) {
     if (known === runs) yield 'every run ended in a known failure, so none was completed';
     // The contract is checked in every step, even of a peer that does nothing.
     if (checks?.every(({ group, times }) => group === 'contract' || times === 0) === true) {
@@ -185,6 +192,15 @@ function* untested(evidence: Evidence): Generator<string> {
 }
 
 /** The evidence of a single run. Add `checks`, `progress` or `stale` where they are required. */
-export function evidenceOfRun({ verdict }: Pick<RunOutcome, 'verdict'>): Evidence {
-  return { runs: 1, failed: Number(verdict === 'violation'), limited: Number(verdict === 'limit') };
+export function evidenceOfRun(run: Ending): Evidence {
+  const withheld = withheldIn(run);
+  const limited = Number(run.verdict === 'limit') - withheld.length;
+  return { runs: 1, failed: Number(run.verdict === 'violation'), limited, withheld };
+}
+
+type Ending = Pick<RunOutcome, 'verdict' | 'limit'>;
+
+/** Returns the explanation if a violation of the run was withheld, and nothing otherwise. */
+export function withheldIn({ limit }: Pick<RunOutcome, 'limit'>): readonly string[] {
+  return limit?.code === 'inferred-log' ? [limit.message] : [];
 }

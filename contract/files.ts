@@ -89,8 +89,6 @@ export interface FileWrite {
 export interface FileTraits {
   /** Whether the view has the server's vote. */
   readonly showsVote: boolean;
-  /** Set if power losses are left out without the user having asked for that. It says why. */
-  readonly untested?: string | undefined;
   /** Whether a crash may be a power loss, in a run that does not say. */
   readonly losesPower: boolean;
   /** Whether it may be one in a run whose `fileCrashes` are `unstated`. */

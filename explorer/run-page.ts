@@ -33,9 +33,12 @@ export interface PageOptions {
 /** Returns the HTML of the page. It is deterministic for a given run and version of Node. */
 export async function runPage<S, M extends PeerMessage>(
   recording: Recording<S, M>,
-  { commands = [], story, opensAt = 'cause', code }: PageOptions = {},
+  options: PageOptions = {},
 ): Promise<string> {
-  argumentsOf('runPage').recording('recording', recording);
+  argumentsOf('runPage')
+    .recording('recording', recording)
+    .known(options, ['commands', 'story', 'opensAt', 'code']);
+  const { commands = [], story, opensAt = 'cause', code } = options;
   const evidence = evidenceOf(recording, code !== undefined);
   const payload = zip(
     packRun(recording, {

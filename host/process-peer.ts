@@ -6,20 +6,16 @@
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Peer, PeerMessage } from '../contract/index.ts';
-import { argumentsOf } from '../lib/arguments.ts';
+import { argumentsOf, type OptionNames } from '../lib/arguments.ts';
 import { describeValue, RaftSimError } from '../lib/errors.ts';
-import { hostedCode } from '../lib/hosted-code.ts';
+import { hostedCode, hostedKeys } from '../lib/hosted-code.ts';
 import { linePeer, type LineOptions } from './lines/line-peer.ts';
 import { ProgramPool } from './lines/program-pool.ts';
 import type { LineServer } from './lines/server.ts';
 import { releaseWhenIdle, startIdleTimer } from './process/idle.ts';
 import { Patience } from './process/patience.ts';
 import { ChildProgram } from './process/program.ts';
-import {
-  LINE_OPTION_NAMES,
-  warnOfUnknownOptions,
-  type OptionNames,
-} from './options/unknown-options.ts';
+import { LINE_OPTION_NAMES } from './options/line-options.ts';
 
 /** Version 1 of the protocol had no lines for these declarations, so each of them implies version 2. */
 const IMPLYING_PROTOCOL = [
@@ -94,8 +90,7 @@ export function processPeer<M extends PeerMessage>(
   options: ProcessOptions<M>,
 ): Peer<LineServer, M> {
   const check = argumentsOf('processPeer');
-  check.object('options', options).list('command', options.command);
-  warnOfUnknownOptions('processPeer', options, OPTION_NAMES);
+  check.known(options, OPTION_NAMES).list('command', options.command);
   checkProtocol(options);
   const {
     command,
@@ -128,6 +123,7 @@ export function processPeer<M extends PeerMessage>(
   );
   startIdleTimer();
   hostedCode.set(command.join(' '), { command, directory: cwd });
+  hostedKeys.set(peer.adapterTraits!, command.join(' '));
   return peer;
 }
 

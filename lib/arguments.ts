@@ -4,7 +4,10 @@
  *
  * Every check throws RaftSimError E_USAGE, naming the function and the argument.
  */
-import { describeValue, RaftSimError } from './errors.ts';
+import { describeValue, didYouMean, RaftSimError } from './errors.ts';
+
+/** The names of all options of type `T`. The compiler rejects a table that omits one. */
+export type OptionNames<T> = Readonly<Record<keyof T, true>>;
 
 /** Checks the arguments of one function. Each method returns `this` for chaining. */
 export class Arguments {
@@ -29,6 +32,28 @@ export class Arguments {
       this.that(`${path}.${name}`, undefined, false, 'a value');
     }
     return this;
+  }
+
+  /**
+   * An object without a misspelt option. `known` is a list of the names, or an object that has them as its keys.
+   * `path` locates options that are nested in others.
+   */
+  known(options: unknown, known: readonly string[] | object, path?: string): this {
+    this.object(path ?? 'options', options);
+    const names: readonly string[] = Array.isArray(known) ? known : Object.keys(known);
+    const unknown = Object.keys(options as object).find((name) => !names.includes(name));
+    if (unknown === undefined) return this;
+    const { source } = this;
+    const full = path === undefined ? unknown : `${path}.${unknown}`;
+    const expected = `one of ${names.join(', ')}`;
+    throw new RaftSimError('E_USAGE', {
+      source,
+      path: full,
+      found: 'an unknown option',
+      expected,
+      message: `${source}: unknown option ${describeValue(full)}; expected ${expected}`,
+      hint: didYouMean(unknown === 'peers' ? 'servers' : unknown, names),
+    });
   }
 
   list(path: string, value: unknown): this {

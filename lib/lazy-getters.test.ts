@@ -6,7 +6,7 @@ import { check } from '../linearizability/index.ts';
 import { agreeBeyondFields, hiddenContentOf, hiddenDifference } from './values/hidden-content.ts';
 import { hideWarnings } from '../test/expected-warnings.ts';
 
-hideWarnings('RAFT_SIM_PARTLY_COMPARED');
+hideWarnings('RAFT_SIM_UNTESTED');
 
 class View {
   #part;

@@ -1,6 +1,5 @@
 /** The library's warnings. Node prints them under every test runner, even one that hides the console. */
 /* oxlint-disable no-restricted-globals -- only the library's entry points warn, and never the engine */
-import { abridge } from './arrays.ts';
 import { printable } from './errors.ts';
 import type { ReportNote } from './notes.ts';
 
@@ -35,31 +34,7 @@ export function warnOfWrongAnswers(notes: readonly ReportNote[] = []): void {
     warnOnce(code === 'omitted-run' ? 'RAFT_SIM_OMITTED' : 'RAFT_SIM_WRONG_ANSWER', text);
 }
 
-const MAX_LISTED = 6;
-
-/** Names what a pass leaves untested, for a list of `HiddenContent.unread` that is not empty. */
-export function describeUnread(unread: readonly string[]): string {
-  return `content hidden in ${abridge(unread, MAX_LISTED)} (only fields and getters were compared)`;
-}
-
-export const UNREAD_REMEDY =
-  'give such answers and states a `toJSON` that returns all their content';
-
 /** Completes a clause of `RunOutcome.stubGaps`. */
 export function describeStubGap(gap: string): string {
   return `${gap}, and the class caught that error; to run the code after the call, define the member`;
-}
-
-/** Names the members that stubs have lacked, and what a passing run or history has compared only in part. */
-export function warnOfGaps(result: {
-  readonly verdict: string;
-  readonly partlyCompared?: readonly string[];
-  readonly stubGaps?: readonly string[];
-}): void {
-  for (const gap of result.stubGaps ?? []) warnOnce('RAFT_SIM_STUB', describeStubGap(gap));
-  if (result.verdict !== 'pass' && result.verdict !== 'linearizable') return;
-  for (const name of result.partlyCompared ?? []) {
-    const text = `Not tested: ${describeUnread([name])}. To test it, ${UNREAD_REMEDY}.`;
-    warnOnce('RAFT_SIM_PARTLY_COMPARED', text);
-  }
 }

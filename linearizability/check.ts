@@ -6,7 +6,7 @@ import { ConfirmedSearch } from './search/confirmed-search.ts';
 import { isRegister, register } from './model/register.ts';
 import { hiddenContentOf, withUnread } from '../lib/values/hidden-content.ts';
 import { isObject } from '../lib/values/values.ts';
-import { warnOfGaps } from '../lib/warnings.ts';
+import { caveatsWithinRuns, warnOfCaveats } from '../contract/caveat.ts';
 
 /** The operations of one partition (see `Model.part`), in order of invocation. */
 export interface Part {
@@ -82,9 +82,10 @@ export function check<S, I, O>(
   argumentsOf('check')
     .object('model', model, 'apply')
     .list('history', history)
-    .object('limits', limits);
+    .known(limits, ['steps', 'places', 'stateBytes'], 'limits');
   const verdict = decide(model, history, limits);
-  warnOfGaps(verdict);
+  if (verdict.verdict === 'linearizable')
+    warnOfCaveats('this history', caveatsWithinRuns(verdict), null);
   return verdict;
 }
 

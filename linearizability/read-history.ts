@@ -41,7 +41,7 @@ export function readHistory(
   source: string,
   options: HistoryOptions = {},
 ): readonly Operation<RegisterInput>[] {
-  const checks = argumentsOf('readHistory').text('text', text).object('options', options);
+  const checks = argumentsOf('readHistory').text('text', text).known(options, ['keys', 'order']);
   const { keys, order } = options;
   checks
     .that(

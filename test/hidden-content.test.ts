@@ -345,8 +345,8 @@ describe('a pass says what it has compared', () => {
     for (let time = 0; time < 2; time++) use(modelOf(0, last, box), box);
     expect(emitWarning.mock.calls).toEqual([
       [
-        expect.stringContaining(`instances of In_${name} `),
-        { type: 'RaftSimWarning', code: 'RAFT_SIM_PARTLY_COMPARED' },
+        expect.stringContaining(`instances of In_${name},`),
+        { type: 'RaftSimWarning', code: 'RAFT_SIM_UNTESTED' },
       ],
     ]);
   });
@@ -364,7 +364,7 @@ describe('a pass says what it has compared', () => {
       const { code, out } = await runProgramAlone([...args, '--peer', 'peer.mjs'], { cwd });
       expect([code, out]).toEqual([
         0,
-        expect.stringMatching(/Not tested +content hidden in instances of Reply/),
+        expect.stringMatching(/Not tested +hidden content \(of instances of Reply/),
       ]);
     }
   });

@@ -77,9 +77,11 @@ export interface ContractOptions {
  */
 export function contractCases<S, M extends PeerMessage>(
   peer: Peer<S, M>,
-  { runs = 20 }: ContractOptions = {},
+  options: ContractOptions = {},
 ): readonly ContractCase[] {
-  argumentsOf('contractCases').object('peer', peer).integer('runs', runs, 1);
+  const check = argumentsOf('contractCases').object('peer', peer).known(options, ['runs']);
+  const { runs = 20 } = options;
+  check.integer('runs', runs, 1);
   completePeer(peer);
   const results: RunResult[] = [];
   const run = (low: number): RunResult =>

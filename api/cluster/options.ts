@@ -1,5 +1,6 @@
 /** The options of a scripted cluster. */
 import type { OptionValues } from '../../contract/index.ts';
+import { argumentsOf, type OptionNames } from '../../lib/arguments.ts';
 import {
   CALM_CONFIG,
   type Bootstrap,
@@ -21,6 +22,23 @@ export interface ClusterOptions {
   readonly transport?: Transport;
   /** The names of checks to disable, such as a rule that is stricter than safety. */
   readonly without?: readonly string[];
+}
+
+const OPTION_NAMES: OptionNames<ClusterOptions> = {
+  servers: true,
+  bootstrap: true,
+  raft: true,
+  options: true,
+  transport: true,
+  without: true,
+};
+
+/** Throws RaftSimError E_USAGE if an option is misspelt. */
+export function checkClusterOptions(options: ClusterOptions): void {
+  argumentsOf('Cluster')
+    .known(options, OPTION_NAMES)
+    .known(options.raft ?? {}, CALM_CONFIG.raft, 'raft')
+    .known(options.bootstrap ?? {}, ['voters', 'learners'], 'bootstrap');
 }
 
 export function clusterConfig({

@@ -73,8 +73,10 @@ const SCRIPTED: readonly Feature[] = ['time by order', 'timers by meaning', 'any
  */
 export function conformanceCases<S, M extends PeerMessage>(
   peer: Peer<S, M>,
-  { deviations = {}, lacks = [] }: ConformanceOptions = {},
+  options: ConformanceOptions = {},
 ): readonly ConformanceCase[] {
+  argumentsOf('conformance').known(options, ['deviations', 'lacks']);
+  const { deviations = {}, lacks = [] } = options;
   argumentsOf('conformance')
     .object('peer', peer)
     .that('peer', peer, !('then' in peer), 'a peer, not a promise: await it first')

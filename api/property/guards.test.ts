@@ -1,7 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
 import { createRaftPeer, raft } from '../../raft/index.ts';
-import { errorOf } from '../../test/error-of.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { expectSafe } from './expect-safe.ts';
 import { runForTest } from './failure.ts';
@@ -111,20 +110,6 @@ test('a report that throws gives the violation and the error', () => {
   };
   const run = runForTest(faulty, schedule, {}, reporting);
   expect(() => expectSafe(run)).toThrow(/^Vote Once[^]+could not be made: .*no shell/);
-});
-
-test('a property names once what its peer does not declare, unless its author accepts that', () => {
-  const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
-  const bare = { ...raft, name: 'bare', claims: undefined, inputs: [], rules: [] };
-  const all = ['claims', 'reads', 'membership changes'];
-  for (const untested of [all, ['membership changes'], ['membership changes']])
-    fc.sample(runs(bare, { untested, failures: null }), { seed: 1, numRuns: 2 });
-  expect(warn.mock.calls.flat()).toEqual([
-    "Not tested in bare: claims (no `claims`), reads (no 'read' in `inputs`). " +
-      "To accept this, give runs `untested: ['claims', 'reads', 'membership changes']`.",
-    { type: 'RaftSimWarning', code: 'RAFT_SIM_UNTESTED' },
-  ]);
-  expect(errorOf(() => runs(bare, { untested: ['read'] })).path).toBe('untested[0]');
 });
 
 test('only the first runs of a property are all repeated with frozen states', () => {

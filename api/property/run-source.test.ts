@@ -6,7 +6,6 @@ import { createRaftPeer } from '../../raft/index.ts';
 import { seedOf } from '../../sim/random/choose.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { writeFiles } from '../../test/write-files.ts';
-import { subjectOf } from '../run.ts';
 import { describeFailure } from './failure.ts';
 import { RunSource } from './run-source.ts';
 
@@ -27,7 +26,7 @@ const fileOf = (seed: number, options: object, recorded = {}) => ({
 
 function sourceOf(given: object): RunSource {
   const options = { scenario: 'chaos', ...given };
-  return new RunSource({ ...peer }, subjectOf('test', peer, options), options);
+  return new RunSource('test', { ...peer }, options);
 }
 
 test.each([

@@ -270,6 +270,18 @@ describe("a test's own assertion", () => {
     expect(schedulesFrom(failures).map((each) => simulate(correct, each).hash)).toEqual([hash]);
   });
 
+  ciTest.each(['skipEqualValues', 'ignoreEqualValues'])(
+    'names the file of its counterexample with %s',
+    (flag) => {
+      const failures = temporaryFolder();
+      const result = check(correct, lowTerms, { failures }, { [flag]: true });
+      expect(readdirSync(failures)).toEqual([]);
+      expect(fc.defaultReportMessage(result)).toContain(readdirSync(failures)[0]);
+      const hashes = schedulesFrom(failures).map((each) => simulate(correct, each).hash);
+      expect(hashes).toEqual([result.counterexample![0].hash]);
+    },
+  );
+
   test('keeps the number of servers that the test has fixed', () => {
     const { counterexample } = check(correct, lowTerms, { servers: 3 });
     expect(counterexample![0].views).toHaveLength(3);

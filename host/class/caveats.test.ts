@@ -14,7 +14,7 @@ test.each([
     {},
     true,
     { damage: true },
-    ['disk errors', 'damage to a file’s last write', 'messages during a start'],
+    ['disk errors', 'damage to the last write', 'messages during a start'],
   ],
 ])(
   'with the files %j, a shown vote %p and the faults %j, a pass omits %j',
@@ -24,7 +24,7 @@ test.each([
       {},
       { errors: false, damage: false, restarts: true, crashes: 'power', ...faults },
     );
-    expect(caveats.map(({ what }) => what)).toEqual(expected);
+    expect(caveats.flatMap(({ names }) => names)).toEqual(expected);
   },
 );
 
@@ -48,7 +48,7 @@ test('the remedy that enables most checks comes first, and reads that a store se
     'served reads': 'serve no reads',
   };
   expect(classCaveats({ unread: [], conventions: {} }, hidden, { restarts: true })).toEqual([
-    { what: expect.stringContaining('Leader Heeded'), remedy: 'show more' },
-    { what: 'Commit Own Term', remedy: 'show the terms' },
+    { names: expect.arrayContaining(['Leader Heeded']), remedy: 'show more' },
+    { names: ['Commit Own Term'], remedy: 'show the terms' },
   ]);
 });

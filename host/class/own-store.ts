@@ -1,7 +1,7 @@
 /** The model and the workload for a class or a Go application that runs its own key/value store. */
 import type { Command, Hidden, Service, StoreCall } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
-import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
+import { describeValue } from '../../lib/errors.ts';
 import { store, type RegisterInput, type Store } from '../../linearizability/model/register.ts';
 
 /** What `execute` receives by default, and what it must answer. Every written value is unique. */
@@ -117,23 +117,11 @@ function checked(options: OwnStoreOptions<Write>): {
   writes: readonly Write[];
   sessions: boolean;
 } {
-  const check = argumentsOf('ownStore').object('options', options);
-  const { writes = ['write'], sessions = false, ...others } = options;
+  const check = argumentsOf('ownStore').known(options, ['writes', 'sessions']);
+  const { writes = ['write'], sessions = false } = options;
   check.list('writes', writes);
   const areKnown = writes.length > 0 && writes.every((each) => WRITES.includes(each));
   check.that('writes', writes, areKnown, `one or more of ${WRITES.join(', ')}`);
   check.that('sessions', sessions, typeof sessions === 'boolean', 'true or false');
-  for (const path of Object.keys(others)) {
-    const hint = didYouMean(path, ['writes', 'sessions']);
-    if (hint === '') continue;
-    const expected = 'writes or sessions';
-    throw new RaftSimError('E_USAGE', {
-      source: 'ownStore',
-      path,
-      found: 'an unknown option',
-      expected,
-      hint,
-    });
-  }
   return { writes, sessions };
 }

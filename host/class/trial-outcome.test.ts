@@ -80,7 +80,7 @@ describe('numbers in strings', () => {
   test('that cannot be read rename no message, and are not tested', async () => {
     const { kinds, adapterTraits } = await encoding('#');
     expect(kinds).toMatchObject({ RequestVote: 'vote request', PreVote: null });
-    expect(adapterTraits.caveats.at(-1).what).toContain(
+    expect(adapterTraits.caveats.at(-1).why).toContain(
       'RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply',
     );
   });

@@ -118,7 +118,10 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   hostedCode.set(command.join(' '), { files: () => files });
   const notes = [describeUncalled(library, ['raft.Node'], 'RawNode', CALLED.split(' '))];
   const recogniser = recogniserFor(minor, config);
-  const caveats = [...(peer.adapterTraits?.caveats ?? []), { what: 'raft.Node' }];
+  const caveats = [
+    ...(peer.adapterTraits?.caveats ?? []),
+    { names: ['replaced parts'], why: 'raft.Node' },
+  ];
   // The other freedoms would reach only this adapter's own loop around the library.
   const freedoms = ['unguarded-service'] as const;
   return {
@@ -140,18 +143,19 @@ function checkConfig(program: string, args: readonly string[]): void {
 }
 
 function checkOptions(options: EtcdOptions): void {
-  const check = argumentsOf('etcdPeer').object('options', options);
-  const { directory = '.', library = '', features = {}, config = {}, env = {}, ...rest } = options;
-  const { name = '', deferInputs = true, reuseIds = false, ...unknown } = rest;
-  for (const key of Object.keys(unknown)) {
-    if (DESIGN_MEMBERS.some((each) => each === key)) continue;
-    check.that(
-      'options',
-      key,
-      false,
-      'directory, library, features, config, deferInputs, reuseIds, env, name or a declaration such as design',
-    );
-  }
+  const own = [
+    'directory',
+    'library',
+    'features',
+    'config',
+    'deferInputs',
+    'reuseIds',
+    'env',
+    'name',
+  ];
+  const check = argumentsOf('etcdPeer').known(options, [...own, ...DESIGN_MEMBERS]);
+  const { directory = '.', library = '', features = {}, config = {}, env = {} } = options;
+  const { name = '', deferInputs = true, reuseIds = false } = options;
   check.that('deferInputs', deferInputs, typeof deferInputs === 'boolean', 'true or false');
   check.that('reuseIds', reuseIds, typeof reuseIds === 'boolean', 'true or false');
   if (!(directory instanceof URL)) check.text('directory', directory);

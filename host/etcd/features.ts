@@ -112,10 +112,8 @@ const SINCE_36: readonly Feature[] = [
 
 /** Throws RaftSimError E_USAGE if a feature is unknown or has an invalid value. */
 export function checkFeatures(features: Partial<EtcdFeatures>): void {
-  const check = argumentsOf('etcdPeer').object('features', features);
-  const names = Object.keys(FEATURES);
+  const check = argumentsOf('etcdPeer').known(features, FEATURES, 'features');
   for (const [feature, value] of Object.entries(features)) {
-    check.that('features', feature, names.includes(feature), `one of ${names.join(', ')}`);
     if (value === undefined) continue;
     const { default: plain, tries = [] }: OptionSpecs[string] = FEATURES[feature as Feature];
     const path = `features.${feature}`;

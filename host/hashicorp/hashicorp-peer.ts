@@ -252,20 +252,21 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
       hasHadShortRead: (state: unknown) =>
         state instanceof GoroutineServer && state.hasHadShortRead,
     }),
-    caveats: [{ what: 'NetworkTransport and FileSnapshotStore' }],
+    caveats: [{ names: ['replaced parts'], why: 'NetworkTransport and FileSnapshotStore' }],
     ...(isApplication && {
       caveats: [
-        ...(verifies ? [{ what: 'Read Quorum (your code calls VerifyLeader)' }] : []),
+        ...(verifies ? [{ names: ['Read Quorum'], why: 'your code calls VerifyLeader' }] : []),
         ...(hasPreVote && features.preVote !== true
           ? [
               {
-                what: 'pre-vote (it is off)',
+                names: ['pre-vote'],
+                why: 'it is off',
                 remedy: 'pass `features: { preVote: true }` to hashicorpPeer',
               },
             ]
           : []),
-        { what: 'your stores, transport and raft.Config' },
-        { what: 'membership changes and transfers' },
+        { names: ['replaced parts'], why: 'your stores, transport and raft.Config' },
+        { names: ['membership changes', 'transfers'] },
       ],
     }),
     notes: isApplication
@@ -337,24 +338,25 @@ function optionsOf(
 }
 
 function checkOptions(options: HashicorpOptions): void {
-  const check = argumentsOf(SOURCE).object('options', options);
-  const { directory = '.', features = {}, config = {}, env = {}, name = '', ...rest } = options;
-  const { application = '', service: _, ...unknown } = rest;
-  for (const key of Object.keys(unknown)) {
-    if (DESIGN_MEMBERS.some((each) => each === key)) continue;
-    check.that(
-      'options',
-      key,
-      false,
-      'directory, application, service, features, config, env, name or a declaration such as design',
-    );
-  }
+  const own = ['directory', 'application', 'service', 'features', 'config', 'env', 'name'];
+  const check = argumentsOf(SOURCE).known(options, [...own, ...DESIGN_MEMBERS]);
+  const {
+    directory = '.',
+    features = {},
+    config = {},
+    env = {},
+    name = '',
+    application = '',
+  } = options;
   if (!(directory instanceof URL)) check.text('directory', directory);
   if (!(application instanceof URL)) check.text('application', application);
-  check.text('name', name).object('features', features).object('config', config).object('env', env);
+  check
+    .text('name', name)
+    .known(features, FEATURES, 'features')
+    .object('config', config)
+    .object('env', env);
   for (const [feature, value] of Object.entries(features)) {
-    const [names, path, range] = [Object.keys(FEATURES), `features.${feature}`, RANGES[feature]];
-    check.that('features', feature, names.includes(feature), `one of ${names.join(', ')}`);
+    const [path, range] = [`features.${feature}`, RANGES[feature]];
     if (value === undefined) continue;
     if (range !== undefined) check.integer(path, value, ...range);
     else if (feature !== 'fsm')

@@ -4,17 +4,13 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
-import { hostedCode } from '../../lib/hosted-code.ts';
+import { hostedCode, hostedKeys } from '../../lib/hosted-code.ts';
 import type { WasmMessage } from './abi.ts';
 import { loadedModules } from './loaded-modules.ts';
 import { createModulePeer, type WasmOptions } from './module-peer.ts';
 import type { PooledServer } from './servers.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
-import {
-  LINE_OPTION_NAMES,
-  warnOfUnknownOptions,
-  type OptionNames,
-} from '../options/unknown-options.ts';
+import { argumentsOf, type OptionNames } from '../../lib/arguments.ts';
+import { LINE_OPTION_NAMES } from '../options/line-options.ts';
 
 export type { WasmOptions };
 
@@ -38,8 +34,7 @@ const OPTION_NAMES: OptionNames<WasmOptions> = {
 export async function wasmPeer<M extends PeerMessage = WasmMessage>(
   options: WasmOptions<M>,
 ): Promise<Peer<PooledServer, M>> {
-  argumentsOf('wasmPeer').object('options', options);
-  warnOfUnknownOptions('wasmPeer', options, OPTION_NAMES);
+  argumentsOf('wasmPeer').known(options, OPTION_NAMES);
   const { module } = options;
   const path = module instanceof URL ? fileURLToPath(module) : module;
   const source = basename(path);
@@ -47,6 +42,7 @@ export async function wasmPeer<M extends PeerMessage = WasmMessage>(
   const peer = createModulePeer(source, bytes, options);
   loadedModules.set(source, bytes);
   hostedCode.set(path, { files: () => [path] });
+  hostedKeys.set(peer.adapterTraits!, path);
   return peer;
 }
 

@@ -23,18 +23,12 @@ export async function goLab(
   directory: string | URL,
   options: GoLabOptions = {},
 ): Promise<MakeRaft> {
-  const check = argumentsOf('goLab').object('options', options);
+  const check = argumentsOf('goLab').known(options, ['fields']);
   const path = directory instanceof URL ? fileURLToPath(directory) : directory;
   check.text('directory', path);
   const { fields = {} } = options;
-  check.object('fields', fields);
+  check.known(fields, ['votedFor', 'log'], 'fields');
   for (const [name, value] of Object.entries(fields)) {
-    check.that(
-      `fields.${name}`,
-      value,
-      name === 'votedFor' || name === 'log',
-      'only votedFor and log',
-    );
     const isValid = value === undefined || value === false || typeof value === 'string';
     check.that(`fields.${name}`, value, isValid, 'the name of a field, or false');
   }

@@ -111,7 +111,7 @@ describeWithGo('a solution in Go', () => {
       'fuzz --runs 6 --jobs 1 --no-shrink',
       trailingEntries('index-64'),
     );
-    expect([code, text]).toEqual([0, expect.stringContaining(' 18 checks')]);
+    expect([code, text]).toEqual([0, expect.stringContaining(' 18 of ')]);
   });
 
   test('may declare two fields of ApplyMsg together', async () => {

@@ -4,7 +4,7 @@ import { check } from '../../linearizability/index.ts';
 import { agreeBeyondFields, hiddenContentOf } from './hidden-content.ts';
 import { hideWarnings } from '../../test/expected-warnings.ts';
 
-hideWarnings('RAFT_SIM_PARTLY_COMPARED');
+hideWarnings('RAFT_SIM_UNTESTED');
 
 const KEY = Symbol('key');
 

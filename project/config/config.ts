@@ -6,14 +6,11 @@ import type { Reporter } from './reporter.ts';
 import type { LabRaft, MakeRaft } from '../../lab/api/api.ts';
 import type { OptionValues, Peer } from '../../contract/index.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../lib/errors.ts';
-import { registerScenario } from '../../scenarios/index.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
-import { registerStrategy } from '../../search/strategies/index.ts';
 import type { Strategy } from '../../search/strategies/strategy.ts';
-import { registerInvariant } from '../../sim/check/invariants/index.ts';
 import type { Invariant } from '../../sim/check/invariant.ts';
 import { resolvePeer } from '../../scenarios/resolve-subject.ts';
-import { argumentsOf } from '../../lib/arguments.ts';
+import { argumentsOf, isRecord } from '../../lib/arguments.ts';
 import type { Project } from '../../scenarios/project.ts';
 
 /** A class whose instances are lab-style servers. */
@@ -59,7 +56,9 @@ export interface Config {
 }
 
 /**
- * Returns `config` unchanged, so that a configuration file is type-checked.
+ * Declares a configuration, which the commands read and which tests give to `runs`, `simulate`, `run`, `fuzz` and
+ * `replayRegression` in place of a peer. A test that imports it but gives them only its peer still gets its
+ * `invariants`, `with` and `options`. If several configurations share that peer, it gets the checks of all.
  *
  * @example
  * // raft-sim.config.ts
@@ -70,7 +69,34 @@ export interface Config {
  */
 export function defineConfig(config: Config): Config {
   argumentsOf('defineConfig').object('config', config);
-  return config;
+  // A copy would hide that a promise or a collection is no configuration.
+  if ('then' in config || Symbol.iterator in config) return config;
+  // Each configuration gets a list of its own, by which `configsBehind` knows it.
+  const { without = [] } = config;
+  const own: unknown = Array.isArray(without) ? [...without] : without;
+  const defined = Object.defineProperty({ ...config }, 'without', {
+    value: own,
+    enumerable: config.without !== undefined,
+    writable: true,
+  });
+  definedConfigs.add(defined);
+  return defined;
+}
+
+/** The results of {@link defineConfig} that a test may have imported. */
+export const definedConfigs = new Set<Config>();
+
+/** The configuration from which a test has taken its list `without`, or else all that have its `peer`. */
+export function configsBehind(peer: unknown, without: unknown): readonly Config[] {
+  const all = [...definedConfigs];
+  const source = all.filter((each) => each.without === without);
+  return source.length > 0 ? source : all.filter((each) => peer && each.peer === peer);
+}
+
+/** Tells a configuration from a peer. Both may have `options`, and anything else counts as an invalid peer. */
+export function isConfig(value: unknown): value is Config {
+  if (!isRecord(value) || ['init', 'step', 'view'].some((name) => name in value)) return false;
+  return Object.keys(FIELDS).some((name) => name !== 'options' && name in value);
 }
 
 type Kind = 'a peer' | 'a list' | 'an object' | 'a text';
@@ -131,14 +157,4 @@ export function toProject(config: Config, peer: Peer | undefined): Project {
   const { invariants = [], scenarios = [], strategies = [], options } = config;
   const tested = peer && resolvePeer(peer, 'the configuration', options);
   return { peer: tested, invariants, scenarios, strategies };
-}
-
-/**
- * Registers a configuration's invariants, strategies and scenarios for the rest of the process.
- * Throws RaftSimError E_USAGE if a name is taken.
- */
-export function registerAll({ invariants = [], strategies = [], scenarios = [] }: Config): void {
-  invariants.forEach(registerInvariant);
-  strategies.forEach(registerStrategy);
-  scenarios.forEach(registerScenario);
 }

@@ -65,7 +65,9 @@ const BEFORE_HEAL = 2;
  * const { jump } = blame(new Recording(peer, schedule)); // { event: 8, before: 3, after: 41 }
  */
 export function blame(recording: Recording, options: BlameOptions = {}): Blame {
-  argumentsOf('blame').recording('recording', recording).object('options', options);
+  argumentsOf('blame')
+    .recording('recording', recording)
+    .known(options, ['positions', 'futures', 'horizon']);
   const run = onDecisions(recording);
   const { property, kind } = run.violation!;
   const {

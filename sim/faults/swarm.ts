@@ -47,7 +47,10 @@ export function drawSwarm(
   options: SwarmOptions,
 ): { readonly config: SimulationConfig; readonly faults: readonly Fault[] } {
   const seed = seedOf(givenSeed, 'drawSwarm');
-  argumentsOf('drawSwarm').integer('peers', peers, 1).object('options', options, 'faults');
+  argumentsOf('drawSwarm')
+    .integer('peers', peers, 1)
+    .object('options', options, 'faults')
+    .known(options, EVERYTHING);
   const config = drawConfig(new Sequence(seed, 'swarm'), peers, options);
   const lost = options.faults.includes('crash') ? drawLost(seed, peers) : [];
   return { config: withLost(config, lost), faults: drawTimeline(seed, config, options) };

@@ -383,7 +383,7 @@ else {
 
     test('a pass says that pre-vote is off, and no comment or string disables a check', () => {
       const { caveats, hidden } = built.adapterTraits;
-      expect(caveats.map(({ what }) => what)).toContainEqual(expect.stringContaining('pre-vote'));
+      expect(caveats.flatMap(({ names }) => names)).toContain('pre-vote');
       expect(hidden).not.toHaveProperty(['reads without a lease']);
     });
 

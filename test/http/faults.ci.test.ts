@@ -168,7 +168,7 @@ test('a class that stores nothing is read from `show`, and never restarts', asyn
     null,
     [],
   ]);
-  expect(peer.adapterTraits.caveats[0].what).toBe('restarts and durability');
+  expect(peer.adapterTraits.caveats[0].names).toEqual(['restarts', 'durability']);
   expect(() => new Cluster(peer).crash(1)).toThrow(/stores nothing is never crashed/);
   const faulty = await hostClass(source.replace('continue;', ';'), { restarts: false });
   expect(search(faulty, 10).property).toBe('Acknowledged Kept');

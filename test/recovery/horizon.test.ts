@@ -122,7 +122,7 @@ describe('an excuse', () => {
     const { code, out } = await runProgramAlone(words.split(' '), { cwd });
     expect([code, out]).toEqual([
       0,
-      expect.stringMatching(/Excused +an unanswered read .* in \d+ runs?\n/),
+      expect.stringMatching(/recovery\s+\(excused\s+an\s+unanswered\s+read/),
     ]);
   });
 });

@@ -8,7 +8,7 @@ describe('schedule options', () => {
     [{ peers: { max: 16 } }, 'schedules: peers.max is 16, expected an integer from 1 to 15'],
     [{ peers: { min: 5, max: 3 } }, 'schedules: peers.max is 3, expected an integer from 5 to 15'],
     [{ peers: 5 }, 'schedules: peers is 5, expected an object { min, max }'],
-    [{ peers: { most: 5 } }, 'schedules: there is no option peers.most. There are min, max.'],
+
     [{ clients: { min: -1 } }, 'schedules: clients.min is -1, expected an integer from 0 to 100'],
     [{ durationUs: { max: 0.5 } }, 'schedules: durationUs.max is 0.5, expected an integer from'],
     [{ durationUs: { min: NaN } }, 'schedules: durationUs.min is NaN, expected an integer from'],
@@ -16,11 +16,7 @@ describe('schedule options', () => {
     [{ faults: 'crash' }, 'schedules: faults is "crash", expected a list of kinds of fault'],
     [{ faults: ['crash', 'fire'] }, 'schedules: faults[1] is "fire", expected one of crash, pause'],
     [{ heal: 1 }, 'schedules: heal is 1, expected true or false'],
-    [{ lossyDisc: true }, "schedules: there is no option lossyDisc. Did you mean 'lossyDisk'?"],
-    [
-      { raft: { heartbeat: 1 } },
-      "schedules: there is no option raft.heartbeat. Did you mean 'heartbeatUs'?",
-    ],
+
     [{ raft: { heartbeatUs: 0 } }, 'schedules: raft.heartbeatUs is 0, expected an integer from 1'],
     [
       { raft: { noopOnElection: 'no' } },

@@ -1,7 +1,8 @@
 /** The options of `schedules`: their defaults and their validation. */
 import type { Us } from '../../../contract/peer.ts';
 import { CALM_CONFIG, MAX_TIME_US, type RaftConfig } from '../../../sim/schedule/config.ts';
-import { describeValue, didYouMean } from '../../../lib/errors.ts';
+import { argumentsOf } from '../../../lib/arguments.ts';
+import { describeValue } from '../../../lib/errors.ts';
 import type { FaultKind } from '../../../sim/schedule/fault.ts';
 import { EVERYTHING } from '../../../sim/faults/swarm.ts';
 import { MAX_PEERS } from '../../../sim/schedule/file/fields.ts';
@@ -79,9 +80,9 @@ const DEFAULTS: ResolvedOptions = {
   raft: {},
 };
 
-/** Throws RangeError, naming the option, its value and the valid values. */
+/** Throws RangeError, naming the option, its value and the valid values, or E_USAGE for a misspelt name. */
 export function resolveOptions(options: ScheduleOptions): ResolvedOptions {
-  checkNames('', options, DEFAULTS);
+  argumentsOf('schedules').known(options, DEFAULTS);
   const filled: ResolvedOptions = {
     ...DEFAULTS,
     ...withoutUndefined(options),
@@ -113,7 +114,7 @@ export function simplestRaft({ raft }: ResolvedOptions): RaftConfig {
 function resolveRange(name: string, given: unknown, usual: Range, allowed: Range): Range {
   if (given === undefined) return usual;
   if (typeof given !== 'object' || given === null) fail(name, given, 'an object { min, max }');
-  checkNames(name, given, usual);
+  argumentsOf('schedules').known(given, usual, name);
   const { min, max } = given as Partial<Range>;
   if (min !== undefined) checkInteger(`${name}.min`, min, allowed);
   if (max !== undefined) checkInteger(`${name}.max`, max, { ...allowed, min: min ?? allowed.min });
@@ -136,7 +137,7 @@ function checkFaults(kinds: unknown): void {
 
 function checkRaft(raft: unknown): void {
   if (typeof raft !== 'object' || raft === null) fail('raft', raft, 'an object');
-  checkNames('raft', raft, CALM_CONFIG.raft);
+  argumentsOf('schedules').known(raft, CALM_CONFIG.raft, 'raft');
   const config: Readonly<Record<string, unknown>> = { ...CALM_CONFIG.raft, ...raft };
   for (const [name, value] of Object.entries(config)) {
     const path = `raft.${name}`;
@@ -148,17 +149,6 @@ function checkRaft(raft: unknown): void {
   }
   const { electionTimeoutMinUs: min, electionTimeoutMaxUs: max } = config as unknown as RaftConfig;
   if (min > max) fail('raft.electionTimeoutMaxUs', max, `${min} or more, as electionTimeoutMinUs`);
-}
-
-/** A misspelt option must not be ignored silently. */
-function checkNames(path: string, given: object, known: object): void {
-  const names = Object.keys(known);
-  for (const name of Object.keys(given)) {
-    if (names.includes(name)) continue;
-    const hint = didYouMean(name, names, `There are ${names.join(', ')}.`);
-    const full = path === '' ? name : `${path}.${name}`;
-    throw new RangeError(`schedules: there is no option ${full}. ${hint}`);
-  }
 }
 
 function checkInteger(name: string, value: unknown, { min, max }: Range): void {

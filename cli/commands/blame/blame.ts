@@ -69,7 +69,8 @@ export function addBlameCommand(
       for (const note of opened.notes) terminal.err(note);
       const recording =
         flags.endToEnd === true ? opened.recording : withLocalRules(opened.recording);
-      const curve = blame(recording, flags);
+      const { positions, futures, horizon } = flags;
+      const curve = blame(recording, { positions, futures, horizon });
       if (output !== undefined) writeArtefactTo(output, `${jsonText(curve, 2)}\n`, '--output');
       if (flags.json === true) terminal.data(jsonText(curve, 2));
       else {

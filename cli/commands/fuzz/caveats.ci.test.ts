@@ -67,7 +67,7 @@ test('a pass names what the peer does not declare, and how to declare it', async
     export const bare = { ...full, claims: undefined };`,
   );
   expect(await passOf(cwd, `${CALM} --peer peer.ts#bare`)).toMatch(
-    /Not tested .*Vote Once.*Effect Ordering.*\n +Remedy .*`claims`/,
+    /Not tested claims .*Vote Once.*Effect Ordering.*\n +Remedy .*`claims`/,
   );
   expect(await passOf(cwd, `${CALM} --peer peer.ts#full`)).toMatch(
     /Not tested reads, membership changes \(not in `inputs`\).*\n +Remedy .*`callReturned`.*`acknowledges/,
@@ -81,7 +81,7 @@ test('a pass says when only long runs reached snapshots', async () => {
   expect(await passOf(cwd, flags)).not.toContain('long runs');
   replaceIn(cwd, 'raft.ts', 'EVERY = 20', 'EVERY = 200');
   expect(await passOf(cwd, flags)).toMatch(
-    /Not tested snapshots, except in long runs.*\n +Remedy +lower the snapshot threshold/,
+    /Not tested snapshots \(only in long runs.*\n +Remedy +lower the snapshot threshold/,
   );
 });
 
@@ -90,7 +90,9 @@ test.each([
   ['wasm', 'raft.wasm'],
   ['process', 'raft.py'],
 ] as const)("a pass of the template %s says that %s is not the user's", async (template, file) => {
-  expect(await passOf(project(template), '--seeds 1..4')).toContain(`Warning    ${file} `);
+  expect(await passOf(project(template), '--seeds 1..4')).toContain(
+    `Not tested your Raft (${file} `,
+  );
 });
 
 test('a repaired pure template disables no check, and names one that its user disables', async () => {
@@ -98,9 +100,9 @@ test('a repaired pure template disables no check, and names one that its user di
   replaceIn(cwd, 'raft.ts', /\/\/ (const isFree.*)\n.*/, '$1');
   replaceIn(cwd, 'raft-sim.config.ts', /peer: raft/, "$&, without: ['Log Matching']");
   const out = await passOf(cwd, '--seeds 1..4');
-  expect(out).toContain('Not tested Log Matching');
+  expect(out).toContain('Log Matching (disabled)');
   expect(out).not.toContain('Liveness');
-  expect(out).not.toContain('Warning');
+  expect(out).not.toContain('your Raft');
 });
 
 test.each([[[]], [['--verbose']]])(
@@ -141,17 +143,13 @@ test.each([
   expect(checks.find(({ name }) => name === 'Voter Keeps Timer')?.times).toBeGreaterThan(0);
 });
 
-test('dropped power losses are named, also in JUnit', async () => {
+test('dropped power losses are named', async () => {
   const cwd = project('class');
   replaceIn(cwd, 'wal.ts', /await \S+\.sync\(\);/g, '');
-  replaceIn(cwd, 'wal-peer.ts', /files: '\w+'/g, "files: 'auto'");
-  const out = await passOf(
-    cwd,
-    `${CALM} --peer wal-peer.ts --reporter console --reporter junit=a.xml`,
-  );
-  expect(out).toMatch(/Not tested power losses.*\n +Remedy .*files: 'power'/);
+  replaceIn(cwd, 'wal-peer.ts', /files: '\w+'/g, "files: 'kill'");
+  const out = await passOf(cwd, `${CALM} --peer wal-peer.ts`);
+  expect(out).toMatch(/Not tested .*power loss.*\n +Remedy .*files: 'power'/);
   expect(out).toContain('messages during a start');
-  expect(readFileSync(join(cwd, 'a.xml'), 'utf8')).toContain('<skipped>power loss');
 });
 
 test('the checks that a class loses are named, with what `show` lacks', async () => {
@@ -171,7 +169,7 @@ test('a late commit that an unrelated timer excuses is named, and the remedy fin
     'index > this.commitIndex; index--',
     'index > this.commitIndex; index = 0',
   );
-  expect(await passOf(cwd, flags)).toMatch(/Not tested Commit Keeps Up.*\n.*'Commit Progress'/);
+  expect(await passOf(cwd, flags)).toMatch(/Not tested .*Commit Keeps Up.*\n.*'Commit Progress'/);
   const args = [...`fuzz --jobs 1 --no-shrink ${flags} --with`.split(' '), 'Commit Progress'];
   expect((await runProgramAlone(args, { cwd })).code).toBe(1);
 });

@@ -67,7 +67,7 @@ describe('a class', () => {
       const [batch, restore] = [lineOf('count > MAX_BATCH'), lineOf('private restore(')];
       expect(out).toContain(`raft.ts:${batch} if (count > MAX_BATCH) { (1 line)`);
       expect(out).toContain(`raft.ts:${restore} restore() (2 lines)`);
-      expect(out).toContain('Unchecked  no run triggered Snapshot Truth');
+      expect(out).toContain('Not tested Snapshot Truth');
       expect(out).not.toContain('Reached');
 
       const lcov = readFileSync(join(cwd, 'lcov.info'), 'utf8').split('\n');

@@ -137,7 +137,7 @@ describe('unchecked replies', () => {
 
   nightlyTest('says what is not checked for a store without the declaration', async () => {
     const summary = await summaryOf(hosted('store-adapter'));
-    expect(summary).toContain('Not tested whether every call');
+    expect(summary).toContain('Not tested replies to clients (whether every call');
     // The host emits this effect for a class.
     expect(summary).not.toContain('callReturned');
   });

@@ -5,6 +5,7 @@ import { runFuzz } from '../../../campaign/kinds/fuzz/fuzz.ts';
 import { NO_RUNS } from '../../../campaign/kinds/fuzz/totals.ts';
 import { subjectNamed } from '../../../project/config/under-test.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { allChecks } from '../../../sim/check/invariants/catalogue.ts';
 import { summariseFuzz } from './summary.ts';
 
 const scenario = subjectNamed('calm@uniform');
@@ -42,27 +43,13 @@ const textsOf = (rows, wanted: string) =>
 
 test('a pass counts the evaluated checks and the regressions', () => {
   const checks = Object.values(calm.totals.evaluations).filter((times) => times > 0).length;
+  const all = allChecks().filter(({ group }) => group !== 'audit').length;
   const peerAfter = (replayed: number) =>
     textsOf(summaryOf({}, { totals: { ...NO_REGRESSIONS, replayed } }).shortRows, 'Peer');
   expect([0, 2].flatMap(peerAfter)).toEqual([
-    `raft (built in): ${checks} checks`,
-    `raft (built in): ${checks} checks, 2 regressions`,
+    `raft (built in): ${checks} of ${all} checks`,
+    `raft (built in): ${checks} of ${all} checks, 2 regressions`,
   ]);
-});
-
-test.each([
-  [{}, []],
-  [{ excusedRequests: 1 }, ['a request that a late membership change overtook in 1 run']],
-  [{ excusedRestarts: 1 }, ['a restart after a disk error in 1 run']],
-  [
-    { excusedStalls: 2, excusedReads: 3 },
-    [
-      'a stall under an old configuration in 2 runs; an unanswered read (no `acknowledges`) in 3 runs',
-    ],
-  ],
-  [{ excusedStalls: 2, violations: 1 }, []],
-])('only a pass names what it has excused: %j', (totals, texts) => {
-  expect(textsOf(summaryOf({ totals }).rows, 'Excused')).toEqual(texts);
 });
 
 test.each([0, 1])(

@@ -20,7 +20,6 @@ void test('the first candidate becomes the leader, and commits a command', () =>
 
 // A failure prints the command that replays it. The first one is the planted bug of the peer.
 void test('no run violates an invariant', async () => {
-  const { scenario, without } = config;
-  const anyRun = runs(raft, { scenario, without, untested: ['reads', 'membership changes'] });
+  const anyRun = runs(config, { untested: ['reads', 'membership changes'] });
   await fc.assert(fc.property(anyRun, expectSafe), { numRuns: 500, includeErrorInReport: true });
 });

@@ -45,8 +45,8 @@ export interface OwnInvariant {
 export interface Checked {
   /** The rules that `withInvariant` has attached. */
   readonly ownInvariants?: readonly OwnInvariant[] | undefined;
-  /** The invariants that run in place of those that the configuration selects. */
-  readonly listedInvariants?: readonly Invariant[] | undefined;
+  /** The invariants of a test's configuration or options. They run like those that a command has registered. */
+  readonly addedInvariants?: readonly Invariant[] | undefined;
 }
 
 const declared = new Set<string>();

@@ -1,0 +1,28 @@
+// Gives each configuration in the arguments to a property and to fuzz(), in one process, and prints what they say.
+import * as fc from 'fast-check';
+import { fuzz } from 'raft-sim';
+import { expectSafe, runs } from 'raft-sim/property';
+
+let warnings = [];
+process.emitWarning = (text) => void warnings.push(text);
+
+const accounts = {};
+for (const name of process.argv.slice(2)) {
+  const { default: config } = await import(`./${name}.config.mjs`);
+  const seeds = [];
+  const property = fc.property(runs(config, { servers: 3, failures: null }), (run) => {
+    seeds.push(run.schedule.seed.low);
+    expectSafe(run);
+  });
+  warnings = [];
+  const { errorInstance: error } = await fc.check(property, { numRuns: 3, seed: 1 });
+  const told = { warnings, error: error?.message };
+  warnings = [];
+  const { summary, untested } = fuzz(config, { servers: 3, seeds, shrink: false });
+  warnings = [];
+  // A copy of the configuration is a new test, which has not been warned yet.
+  const accepting = runs({ ...config }, { servers: 3, failures: null, untested });
+  const { failed } = await fc.check(fc.property(accepting, expectSafe), { numRuns: 3, seed: 1 });
+  accounts[name] = { seeds, summary, property: told, accepting: { failed, warnings } };
+}
+console.log(JSON.stringify(accounts));
