@@ -62,7 +62,8 @@ test.each(Object.entries(PEERS))('%s', async (_, files) => {
   expect(written).toEqual(expect.arrayContaining(['report.xml', failures[0].file]));
   for (const name of written) {
     const text = readFileSync(join(cwd, name), 'utf8');
-    expect([name, [root, PACKAGE, '"/usr/'].filter((it) => text.includes(it))]).toEqual([name, []]);
+    const found = [root, PACKAGE].find((it) => text.includes(it)) ?? /[ "]\/\S+\.py/.exec(text);
+    expect([name, found]).toEqual([name, null]);
   }
   const again = await fuzz(other.cwd, '--peer', 'peer.mjs');
   expect(again.failures[0].message).toBe(failures[0].message);
