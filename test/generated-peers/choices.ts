@@ -69,8 +69,9 @@ const EXCLUSIONS: readonly (readonly [string, ...string[]])[] = [
   // This is unsafe: a leader could lose an entry that it has sent, and create another in its place.
   // With the second, a crash keeps the successor's truncation of its log, but not the newer term.
   ['leader-resumes', 'send-while-writing', 'entries-before-term'],
-  // This exceeds the documented limit of a minute for an election timeout.
-  ['timers-50x', 'wide-timeouts', 'fixed-timeouts', 'election-backoff', 'slow-ticks'],
+  // This is correct, but it counts thousands of ticks to a heartbeat, which outlasts the recovery's horizon.
+  // Until such a count ends, nothing tells it from a peer that ignores its ticks.
+  ['timers-50x', 'slow-ticks'],
   // These overlap: one blob holds both the term and the entries, so their writes have no order.
   ['entries-before-term', 'blobs', 'hidden'],
   // These overlap: ticks replace all timers with two counters, which the first edit does not know.
