@@ -64,6 +64,7 @@ test('a leader may commit on every fifth heartbeat', async () => {
 
 test.each([
   ['a retried request', 'Math.random()', '    return new Promise((resolve, reject) => {\n'],
+  ['a duplicated message', 'Math.random()', '    return this.locked(async () => {\n'],
   ['a duplicated message', 'crypto.randomUUID()', '    return this.locked(async () => {\n'],
 ])('%s gets a new value from %s', async (_, draw, place) => {
   const unique = `const id = ${draw}; this.ids ??= new Set(); console.assert(!this.ids.has(id)); this.ids.add(id);\n`;

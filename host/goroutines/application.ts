@@ -3,7 +3,6 @@
  * guest/sim/application.go is the other side.
  */
 import type { Effect, RequestId, Service, StoreCall } from '../../contract/index.ts';
-import { FreshRandomness } from '../class/fresh-randomness.ts';
 import type { Stack } from './symbols.ts';
 import type { Reader, Writer } from './wire.ts';
 
@@ -18,16 +17,9 @@ export class Application {
   private readonly service: Service;
   /** The calls of this incarnation, by handle. */
   private readonly calls: { readonly id: RequestId; readonly call: StoreCall }[] = [];
-  private readonly fresh = new FreshRandomness();
 
   constructor(service: Service) {
     this.service = service;
-  }
-
-  /** Returns the seed of a step in place of `word`, so that a retry draws another identifier. */
-  seedOf(word: number): number {
-    this.fresh.begin(true);
-    return this.fresh.next(word, false);
   }
 
   /** Writes the operation of a new call, and returns its handle. */

@@ -4,7 +4,9 @@ import fc from 'fast-check';
 import type { Observer } from '../../sim/world/observer.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { toDecisions } from '../../sim/to-decisions.ts';
+import { CALM_CONFIG } from '../../sim/schedule/config.ts';
+import { simulate } from '../../sim/simulate.ts';
+import { toDecisions, withDecisions } from '../../sim/to-decisions.ts';
 import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
 import { Cluster } from '../../api/cluster/index.ts';
@@ -58,13 +60,40 @@ ciTest('removing an event does not change the draws of another', () => {
   );
 });
 
-test('a retried request gets the same draws, as they depend on its id', () => {
+test('a retried request gets new draws', () => {
   const cluster = new Cluster(dicing);
-  const drawnFor = (command: string): readonly number[] => {
+  const words = ['a', 'b', 'a', 'a'].map((command) => {
     cluster.propose(1, command);
-    return cluster.state(1).drawn;
+    return cluster.state(1).drawn[0];
+  });
+  expect(new Set(words).size).toBe(4);
+});
+
+test('a duplicated message gets new draws, and the same ones after a rewind', () => {
+  const deliver = { do: 'deliver', from: 1, to: 2, kind: 'RequestVote', nth: 1 };
+  const again = { ...deliver, again: true };
+  const decisions = [
+    { do: 'timeout', node: 1, timer: 'election' },
+    { do: 'persist', node: 1 },
+    deliver,
+    again,
+    again,
+  ];
+  const schedule = {
+    scenario: 'dicing',
+    seed: { high: 0, low: 1 },
+    config: { ...CALM_CONFIG, peers: 3 },
+    faults: [],
   };
-  const [first, other, retried] = ['a', 'b', 'a'].map(drawnFor);
-  expect(retried).toEqual(first);
-  expect(other).not.toEqual(first);
+  const simulation = simulate({ peer: dicing, ...withDecisions(schedule, decisions, false) });
+  const wordAt = (position) => {
+    simulation.runTo(position);
+    return simulation.nodes[2].state.drawn[0];
+  };
+  const first = wordAt(3);
+  const checkpoint = simulation.save();
+  const copies = [4, 5].map(wordAt);
+  expect(new Set([first, ...copies]).size).toBe(3);
+  simulation.restore(checkpoint);
+  expect([4, 5].map(wordAt)).toEqual(copies);
 });
