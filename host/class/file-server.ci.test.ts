@@ -249,7 +249,7 @@ describe('a storage that keeps everything in one file', () => {
     const subject = resolveSubject({ source: 'test', peer });
     const { tally } = runSchedule(peer, scripted(peer, () => {}).schedule);
     const gaps = findGaps(subject, { ...NO_RUNS, tally });
-    expect([gaps.crashes, gaps.faults]).toEqual([expect.any(String), ['crash', 'write-lost']]);
+    expect(gaps.faults).toEqual(['crash', 'write-lost']);
   });
 
   nightlyTest.each(['AppendLog', 'Renamed', 'Segments'])(

@@ -95,8 +95,7 @@ test('a stall names the line that does nothing', async () => {
     // Elections become rare, so that the stall has few events.
     ['ELECTION_MS * (1', 'ELECTION_MS * (term > 5 ? 20 : 1) * (1'],
   );
-  // In this run, a server stays down. It is silent unless the option is removed.
-  writeFiles(folder, { 'peer.ts': blocks('ts')[0].replace(', silentServers: true', '') });
+  // In this run, a server stays down and refuses requests.
   const saved = resolve('test/guests/runs/stall-with-a-lost-server.json');
   const { out } = await raftSim(folder, 'replay', saved);
   expect(out).toMatch(/receives ConnectionRefused from n1/);

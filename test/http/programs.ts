@@ -41,6 +41,24 @@ export const WITHOUT_EXPRESS: Edit = [
 /** Adds code before the example creates its server. */
 export const adding = (code: string): Edit => ['const app =', `${code}\n$&`];
 
+/** Makes the example keep its state in a file that it replaces but never syncs, which survives only kills. */
+export const STORING: readonly Edit[] = [
+  adding(`import fs from 'node:fs';
+    function save() { fs.writeFileSync('new', JSON.stringify([term, votedFor, log])); fs.renameSync('new', 'state'); }
+    if (fs.existsSync('state')) [term, votedFor, log] = JSON.parse(fs.readFileSync('state'));`),
+  ['const log', 'let log'],
+  [
+    /const voters = |clearTimeout\(timer\);\s+timer = setTimeout\(send|commitUpTo\(Math|response.json\(\{ term, granted|for \(const response/g,
+    'save(); $&',
+  ],
+];
+
+/** After {@link STORING}, this syncs the file and its directory. */
+export const SYNCING: Edit = [
+  "); fs.renameSync('new', 'state');",
+  ", { flush: true }); fs.renameSync('new', 'state'); const folder = fs.openSync('.'); fs.fsyncSync(folder); fs.closeSync(folder);",
+];
+
 /** Returns a new folder with the packages of frameworks/. It also finds those of the checkout. */
 export function installFrameworks(): string {
   const root = temporaryFolder();

@@ -18,7 +18,7 @@ function drawnFrom(low: number, strategy: string): Schedule {
   return { scenario: 'dicing', seed, ...strategyNamed(strategy)!.draw(seed, 3) };
 }
 
-/** The draws of each step that handled a message, by message name and receiver's incarnation. */
+/** The draws of each step that first handled a message, by message name and receiver's incarnation. */
 function draws(schedule: Schedule): ReadonlyMap<string, readonly number[]> {
   const found = new Map<string, readonly number[]>();
   const observer: Observer = {
@@ -27,7 +27,8 @@ function draws(schedule: Schedule): ReadonlyMap<string, readonly number[]> {
       if (envelope === null) return;
       const { from, to, kind, nth } = envelope;
       const { incarnation, state } = node as unknown as { incarnation: number; state: DicingState };
-      found.set(`${from} ${to}.${incarnation} ${kind} ${nth}`, state.drawn);
+      const name = `${from} ${to}.${incarnation} ${kind} ${nth}`;
+      if (!found.has(name)) found.set(name, state.drawn);
     },
   };
   runSchedule(dicing, schedule, { observer, strict: true });

@@ -1,4 +1,4 @@
-/** Rafts that declare `rejoinsEmpty` or `silentServers`: correct ones, and their faulty twins. */
+/** Rafts that meet an emptied disk or a silent server: correct ones, and their faulty twins. */
 import { readFileSync } from 'node:fs';
 import type { Peer, PeerMessage } from '../../contract/index.ts';
 import { ASYNC_CLASS, hostEdited, STORE_CLASS, type Edit } from '../../host/class/testing.ts';
@@ -118,7 +118,7 @@ const hostProgram = (...edits: ProgramEdit[]) =>
       ...edits,
     ],
     adapter: [[/role, term,/g, 'leader, $&']],
-    options: { rejoinsEmpty: true, silentServers: true },
+    options: { rejoinsEmpty: true },
   });
 
 export const rejoiningProgram = () =>
@@ -128,7 +128,7 @@ export const rejoiningProgram = () =>
   ]);
 
 /** The example counts its votes once every request has ended, which takes `requestMs` at a silent server. */
-export const awaitingAllVotes = (requestMs: number, options: object = { silentServers: true }) =>
+export const awaitingAllVotes = (requestMs: number, options: object = {}) =>
   hostVariant({
     server: [
       ['function startElection', 'async $&'],

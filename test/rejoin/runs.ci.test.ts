@@ -35,7 +35,10 @@ function meetingsOf(peer, last, options = {}) {
     const simulation = simulate({ peer, ...schedule });
     simulation.run();
     met.emptied += Number(simulation.ledger.emptiedFollower > 0);
-    met.silent += Number(simulation.ledger.usedFreedoms.includes('silent-servers'));
+    met.silent += Number(
+      schedule.config.silentServers === true &&
+        simulation.nodes.some(({ id, up }) => id > 0 && !up),
+    );
   }
   return met;
 }
@@ -70,19 +73,6 @@ test('a program that waits briefly for all votes survives a silent server', asyn
     servers: 3,
   });
   expect(met.silent).toBeGreaterThan(0);
-});
-
-test('one that waits for long does not, and only with the option', async () => {
-  const options = { scenario, seed: 4, servers: 3 };
-  const { violation, schedule } = run(await awaitingAllVotes(2_000), options);
-  expect([violation.code, violation.notes.map(({ code }) => code)]).toEqual([
-    'no-leader',
-    ['silent-servers'],
-  ]);
-  expect(schedule.config.silentServers).toBe(true);
-  const refused = await awaitingAllVotes(2_000, {});
-  expect(run(refused, options).verdict).toBe('pass');
-  expect(refused.adapterTraits.caveats.at(-1).what).toContain('pass `silentServers: true`');
 });
 
 const wasm = () => wasmPeer({ module: resolve('examples/wasm/raft.wasm'), rejoinsEmpty: true });

@@ -45,6 +45,9 @@ export const MISTAKES = {
   ],
 } satisfies Record<string, Edit>;
 
+/** Removes every sync, so that the class survives only kills. */
+export const NEVER_SYNCED: Edit = ['.sync()', '.fd'];
+
 /** Hosts the class on its write-ahead log, by default with `files: 'auto'`. */
 export function hostWal(
   edits: readonly Edit[] = [],
