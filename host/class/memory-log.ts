@@ -6,13 +6,13 @@ import type { LogEntry, LogView } from '../../contract/index.ts';
 import type { LogImage } from '../../sim/node/log-image.ts';
 import type { PeekReason } from '../realm/realm.ts';
 import type { ClassShown } from '../realm/runtime.ts';
-import { ShownLog } from './shown-log.ts';
+import { ShownLog, type Unseen } from './shown-log.ts';
 import type { StateMachine } from './state-machine.ts';
 import { EMPTY_DISK, Storage, type EntryFormat, type Writer } from './storage.ts';
 
 export class MemoryLog {
   /** It converts the shown entries, and writes them nowhere. */
-  private readonly copy: Storage;
+  readonly copy: Storage;
   private readonly shownLog: ShownLog;
   private readonly written: Storage;
   /** The last result of {@link view}, until the log changes. */
@@ -26,6 +26,7 @@ export class MemoryLog {
     written: Storage,
     format: EntryFormat,
     machine: StateMachine,
+    unseen: Unseen,
     server: Omit<Writer, 'emit'>,
   ) {
     this.copy = new Storage(EMPTY_DISK, format, {
@@ -37,7 +38,7 @@ export class MemoryLog {
       },
     });
     this.copy.log.copyFrom(written.log);
-    this.shownLog = new ShownLog(this.copy, machine);
+    this.shownLog = new ShownLog(this.copy, machine, unseen);
     this.written = written;
   }
 
@@ -85,12 +86,11 @@ export class MemoryLog {
     const { copy, log, written, settled, shownLog } = this;
     const { commitIndex = 0 } = shown;
     if (commitIndex <= settled) return;
-    if (!shownLog.isShifted(shown) && !shownLog.isShifted(shown, written))
-      return shownLog.peek(shown);
-    // The class no longer shows the newly committed entries, so they are taken from its writes.
+    // If the class no longer shows the newly committed entries, they are taken from its writes.
     const after = Math.max(settled, log.snapshotIndex);
     const isNewer = written.log.termAt(commitIndex) > log.termAt(commitIndex);
-    if (isNewer && after >= written.log.snapshotIndex)
+    if (isNewer && after >= written.log.snapshotIndex && shownLog.isShifted(shown, written))
       copy.append(written.entries(after + 1, commitIndex), after + 1, true);
+    shownLog.peekSnapshot(shown, written);
   }
 }

@@ -5,6 +5,8 @@
  * holds the old log. A class that shows its log may append, commit and cut an entry within one step.
  */
 import type { LogView } from '../../contract/index.ts';
+import { sameCommand } from '../../sim/node/commands.ts';
+import { copyOut } from '../realm/copy.ts';
 import type { ClassMessage, Vocabulary } from './messages.ts';
 
 export interface Offer {
@@ -17,7 +19,7 @@ export interface Offer {
 
 export class OfferedEntries {
   /** The highest index among the offers. */
-  end = 0;
+  lastIndex = 0;
   /** Whether the server has received a snapshot whose index is unknown. */
   private hasUnreadSnapshot = false;
   /** The term of the newest leader that has sent entries or a snapshot. */
@@ -45,14 +47,19 @@ export class OfferedEntries {
       : this.vocabulary.entriesIn(message);
     for (const { index, term, entry } of entries) {
       this.offers.set(index, { term, leaderTerm, entry });
-      this.end = Math.max(this.end, index);
+      this.lastIndex = Math.max(this.lastIndex, index);
     }
   }
 
   /** Whether a leader may have sent the entry at `index`. That is true if its messages cannot be read. */
   mayInclude(index: number): boolean {
-    if (this.hasUnreadSnapshot || Math.max(1, index) <= this.end) return true;
-    return !this.vocabulary.readingsOf('AppendEntries').some((each) => each.index !== null);
+    const isOffered = Math.max(1, index) <= this.lastIndex;
+    return isOffered || this.hasUnreadSnapshot || !this.vocabulary.readsEntries;
+  }
+
+  /** Whether `object` equals the entry that a leader has sent for `index`. */
+  holds(index: number, object: unknown): boolean {
+    return sameCommand(copyOut(object), this.at(index)?.entry);
   }
 
   at(index: number): Offer | undefined {
@@ -74,7 +81,7 @@ export class OfferedEntries {
   /** Forgets the offers up to `index`. */
   forget(index: number): void {
     for (const each of this.offers.keys()) if (each <= index) this.offers.delete(each);
-    if (this.end <= index) this.end = 0;
+    if (this.lastIndex <= index) this.lastIndex = 0;
     if (index === Infinity) this.hasUnreadSnapshot = false;
   }
 }

@@ -2,9 +2,11 @@
  * Copies the log and the snapshot that a class shows to a storage. For a class with files, that is the
  * simulator's disk, which the checks read in place of the files.
  */
+import type { LogEntry } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { primitiveOf } from '../realm/boxes.ts';
 import type { ClassShown, StoredEntry } from '../realm/runtime.ts';
+import type { OfferedEntries } from './offered-entries.ts';
 import type { StateMachine } from './state-machine.ts';
 import type { Storage } from './storage.ts';
 
@@ -18,19 +20,27 @@ interface Indexed {
   readonly at: (index: number) => StoredEntry | undefined;
 }
 
+/** Where the entries come from that a class has appended, committed and cut before it showed them. */
+export interface Unseen {
+  readonly offered: OfferedEntries;
+  /** Returns the entry without a command that the server would append next as the leader of `term`. */
+  ownEntry(term: number): LogEntry;
+}
+
+/** Entries that are known to belong at their indices. */
+type Known = Pick<Storage, 'lastIndex' | 'holds'>;
+
 export class ShownLog {
   private readonly storage: Storage;
   private readonly machine: StateMachine;
   /** The entries up to here were compared when they were committed. */
   private compared = 0;
-  /** Whether a step has compacted the log, but left it as long as it was when the snapshot was taken. */
-  hasCutFirst = false;
-  private lengthAtSnapshot: number | null = null;
-  private firstIndex = 1;
+  private readonly unseen: Unseen;
 
-  constructor(storage: Storage, machine: StateMachine) {
+  constructor(storage: Storage, machine: StateMachine, unseen: Unseen) {
     this.storage = storage;
     this.machine = machine;
+    this.unseen = unseen;
   }
 
   /**
@@ -40,9 +50,6 @@ export class ShownLog {
   follow(shown: ClassShown): void {
     const { storage } = this;
     const log = indexed(shown);
-    this.hasCutFirst ||= log.first > this.firstIndex && shown.log!.length === this.lengthAtSnapshot;
-    this.firstIndex = log.first;
-    this.lengthAtSnapshot = null;
     const { index, term, configuration } = shown.snapshot ?? { index: 0, term: 0 };
     // A class may restore a leader's snapshot before it stores and shows it.
     const restored = this.machine.restoredBeyond(Math.max(index, storage.log.snapshotIndex));
@@ -50,24 +57,60 @@ export class ShownLog {
     else if (!(index <= storage.log.snapshotIndex)) {
       storage.saveSnapshot({ index, term, configuration }, true);
     }
-    if (log.first > storage.log.snapshotIndex + 1) {
+    // A class may cut committed entries first, and show their snapshot in a later step.
+    const { commitIndex = this.machine.handed } = shown;
+    if (log.first > storage.log.snapshotIndex + 1) this.recoverCut(shown);
+    if (
+      log.first >
+      Math.max(storage.log.snapshotIndex, Math.min(commitIndex, storage.lastIndex)) + 1
+    ) {
       throw new RangeError(
         `show().firstIndex is ${log.first}, but the snapshot ends at ${storage.log.snapshotIndex}`,
       );
     }
-    this.copy(log, shown.commitIndex ?? this.machine.handed);
+    this.copy(log, commitIndex);
   }
 
   /**
    * Copies new entries in the middle of a step, before the class applies or compacts them. It may be
-   * halfway through a compaction, and what it shows is then ignored.
+   * halfway through a compaction. What it shows is then ignored, and the result is false.
    */
-  peek(shown: ClassShown): void {
+  peek(shown: ClassShown): boolean {
     const log = indexed(shown);
     const { commitIndex = this.machine.handed, snapshot } = shown;
     const { snapshotIndex } = this.storage.log;
     const isWhole = (snapshot?.index ?? 0) <= snapshotIndex && log.first <= snapshotIndex + 1;
-    if (isWhole && log.last >= commitIndex) this.copy(log, commitIndex);
+    if (!isWhole || log.last < commitIndex) return false;
+    this.copy(log, commitIndex);
+    return true;
+  }
+
+  /** Like {@link peek}, for a class that is taking a snapshot, and so may have cut its log already. */
+  peekSnapshot(shown: ClassShown, written: Known = this.storage): void {
+    if ((shown.commitIndex ?? Infinity) <= this.compared) return;
+    const sources = [this.storage, written, this.unseen.offered];
+    if (sources.some((known) => this.isShifted(shown, known)) || !this.peek(shown))
+      this.recoverCut(shown);
+  }
+
+  /** Appends the committed entries that the copy lacks. A follower has them from a leader, and a leader has made them. */
+  private recoverCut({ role, term, commitIndex = 0 }: ClassShown): void {
+    const { storage, unseen } = this;
+    const { log } = storage;
+    for (
+      let index = Math.max(this.compared, log.snapshotIndex) + 1;
+      index <= commitIndex;
+      index++
+    ) {
+      const offer = unseen.offered.at(index);
+      const isMissing = index > log.lastIndex;
+      // Only a leader of the server's term or a later one is sure to have the committed entry.
+      if (!isMissing && !(offer && offer.leaderTerm >= term && offer.term !== log.termAt(index)))
+        continue;
+      if (role.toLowerCase() === 'leader') storage.write(index - 1, [unseen.ownEntry(term)], true);
+      else if (offer?.entry === undefined) return;
+      else storage.append([offer.entry], index, true);
+    }
   }
 
   /**
@@ -96,18 +139,19 @@ export class ShownLog {
       storage.append(entries, lastIndex + 1, true);
   }
 
-  noteSnapshot({ log }: ClassShown): void {
-    this.lengthAtSnapshot = log?.length ?? null;
-  }
-
   /** A class that is taking a snapshot may have cut its log already, so that known entries appear too early. */
-  isShifted(shown: ClassShown, known = this.storage): boolean {
+  isShifted(shown: ClassShown, known: Known): boolean {
     const { storage, compared } = this;
-    const { at } = indexed(shown);
+    const { at, last } = indexed(shown);
     const next = Math.max(shown.snapshot?.index ?? 0, storage.log.snapshotIndex) + 1;
     const stays = (index: number): boolean =>
       at(index) !== undefined && storage.holds(index, at(index));
-    if (compared >= next) return !stays(next) || !stays(compared);
+    // No entry replaces a committed one, or one of its own term. Neighbours may be equal, so all are compared.
+    for (let index = next; index <= Math.min(last, storage.lastIndex); index++) {
+      const isFinal =
+        index <= compared || primitiveOf(at(index)?.term) === storage.log.termAt(index);
+      if (isFinal && !stays(index)) return true;
+    }
     if (at(next) === undefined || stays(next)) return !stays(next);
     for (let index = next + 1; index <= known.lastIndex; index++)
       if (known.holds(index, at(next))) return true;
@@ -116,7 +160,7 @@ export class ShownLog {
 
   private copy({ first, last: end, at }: Indexed, commitIndex: number): void {
     const { log } = this.storage;
-    const start = log.snapshotIndex;
+    const start = Math.max(log.snapshotIndex, first - 1);
     // The entries after a snapshot count only if the log agrees with it (Raft figure 13).
     const agrees =
       start === 0 || start < first || primitiveOf(at(start)?.term) === log.snapshotTerm;

@@ -6,7 +6,7 @@
 import { NONE, type PeerId } from '../../contract/index.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import { isObject, leavesOf, type Leaf } from './fields.ts';
-import { isLike, type ClassMessage, type Outgoing, type Vocabulary } from './messages.ts';
+import { isLike, sumIn, type ClassMessage, type Outgoing, type Vocabulary } from './messages.ts';
 import type { Storage } from './storage.ts';
 
 /** A transport may wrap the data of a snapshot in this many objects. */
@@ -65,17 +65,18 @@ export class SnapshotMessages {
     const offer = request ?? this.latest.get(to);
     if (offer?.claims?.leads !== term) return message;
     const leaves = leavesOf(message.body);
-    const match = this.acknowledgedBy(leaves, offer, term);
+    const match = this.acknowledgedBy(message.body, offer, term);
     if (match === 0 || (request === null && !this.namesOnly(leaves, match))) return message;
     return { ...message, claims: { term, vote: NONE, match } };
   }
 
   /**
-   * Returns the index that a reply with the fields `reply` acknowledges, or 0. The paper's reply has only a
-   * term, and the same reply may confirm one part of many. Unless it consents to a whole snapshot, it
+   * Returns the index that the reply `body` acknowledges, or 0. The paper's reply has only a
+   * term, and the same reply may confirm one part of many. Unless it accepts a whole snapshot, it
    * therefore acknowledges only one that its server has written since the request arrived.
    */
-  private acknowledgedBy(reply: readonly Leaf[], offer: ClassMessage, term: number): number {
+  private acknowledgedBy(body: unknown, offer: ClassMessage, term: number): number {
+    const reply = leavesOf(body);
     const verdicts = this.vocabulary
       .readingsOf('AppendEntriesReply')
       .flatMap(({ consent }) =>
@@ -85,7 +86,15 @@ export class SnapshotMessages {
       );
     const consents = verdicts.length > 0 && verdicts.every(Boolean);
     if (consents && offer.snapshot?.isWhole) return offer.snapshot.index;
+    // Without a flag, a reply may name the index in the field with which it acknowledges an append.
+    const namesIndex = this.vocabulary
+      .readingsOf('AppendEntriesReply')
+      .some(
+        ({ index }) =>
+          index !== null && sumIn(body, index, this.vocabulary) === offer.snapshot?.index,
+      );
     const isPlain = verdicts.length === 0 && this.mentions(reply, term) && !reply.some(isFalse);
+    if (isPlain && namesIndex && offer.snapshot?.isWhole) return offer.snapshot.index;
     const { snapshotIndex } = this.storage.log;
     const isWritten =
       snapshotIndex > (this.storedBefore.get(offer) ?? Infinity) &&

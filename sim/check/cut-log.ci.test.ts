@@ -11,16 +11,22 @@ const QUEUED: Partial<Choices> = {
   membership: 'one-at-a-time',
 };
 
-test.each<[string, boolean, Partial<Choices>]>([
-  ['Log Matching: written-otherwise-before', true, {}],
-  ['Apply Order: left-out', true, QUEUED],
-  ['Leader Append-Only: leader-cut-log', true, QUEUED],
-  ['Apply Order: left-out', false, { compaction: 'while-applying', bug: 'apply-skipped' }],
-  ['Snapshot Truth: uncommitted', false, { noop: 'on-demand', bug: 'minority-commits' }],
-])('whether "%s" names the order of a compaction is %s', async (what, isNamed, choices) => {
-  const peer = await hostClass(temporaryFolder(), { ...CUTS_FIRST, ...choices });
-  const name = `${isNamed ? 'cut first' : 'other bug'} ${what.split(': ')[1]}`;
-  const { property, code, notes = [] } = replaySaved(peer, name).violation;
-  const hasNote = notes.some((note) => note.code === 'cut-before-snapshot');
-  expect([`${property}: ${code}`, hasNote]).toEqual([what, isNamed]);
+const host = (choices) => hostClass(temporaryFolder(), { ...CUTS_FIRST, ...choices });
+
+test.each([
+  ['written-otherwise-before', {}],
+  ['left-out', QUEUED],
+  ['leader-cut-log', QUEUED],
+])(
+  'a class with files may cut its log first, in the run that seemed to show %s',
+  async (code, choices) => {
+    expect(replaySaved(await host(choices), `cut first ${code}`).verdict).toBe('pass');
+  },
+);
+
+test.each([
+  ['left-out', 'left-out', { compaction: 'while-applying', bug: 'apply-skipped' }],
+  ['held-by-minority', 'uncommitted', { noop: 'on-demand', bug: 'minority-commits' }],
+])('a bug in a class with files still shows as %s', async (code, name, choices) => {
+  expect(replaySaved(await host(choices), `other bug ${name}`).violation).toMatchObject({ code });
 });

@@ -2,7 +2,6 @@
 import { withFirstNote, type Violation } from '../check/violation.ts';
 import { noteOnChangedState } from '../clients/changed-states.ts';
 import type { World } from '../world/world.ts';
-import { withCutLog } from './cut-log.ts';
 import { withInferences } from './inferences.ts';
 import { namesDeclarations } from './report-thrown.ts';
 import { withShortRead } from './short-reads.ts';
@@ -15,7 +14,7 @@ export function annotate(world: World, violation: Violation): Violation {
 function withPeerNotes(world: World, violation: Violation): Violation {
   const { adapterTraits, storage } = world.peer;
   if (adapterTraits !== undefined)
-    return withShortRead(withCutLog(withInferences(violation, adapterTraits), world), world);
+    return withShortRead(withInferences(violation, adapterTraits), world);
   const mayCompare = namesDeclarations(world) && storage !== 'blobs';
   return mayCompare ? withWrongView(violation, world.nodes) : violation;
 }

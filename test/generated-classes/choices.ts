@@ -26,10 +26,13 @@ const CHOICES = {
   disk: ['storage', 'failing-storage', 'files'],
 } as const;
 
-/** `bug` names one of the mistakes that raft.js can plant. */
+/**
+ * `bug` names one of the mistakes that raft.js can plant. With `showsCut`, a class that cuts its log first also
+ * shows the new snapshot before it has the data. `onlyCompacts` is the only server that takes snapshots.
+ */
 export type Choices = {
   readonly [Name in keyof typeof CHOICES]: (typeof CHOICES)[Name][number];
-} & { readonly bug?: string };
+} & { readonly bug?: string; readonly showsCut?: boolean; readonly onlyCompacts?: number };
 
 export const PLAIN = Object.fromEntries(
   Object.entries(CHOICES).map(([name, [first]]) => [name, first]),

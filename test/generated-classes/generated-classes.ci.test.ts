@@ -28,12 +28,8 @@ function expectPass(peer, name) {
 
 test('a correct class passes, and gives no wrong answer', async () => {
   const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
-  // The manual asks a class with files to take its snapshot before it cuts its log.
-  const supported = anyClass.filter(
-    ({ disk, compaction }) => disk !== 'files' || compaction !== 'cut-first',
-  );
   await fc.assert(
-    fc.asyncProperty(supported, firstSeed, async (choices, first) => {
+    fc.asyncProperty(anyClass, firstSeed, async (choices, first) => {
       const peer = await host(choices);
       expect(peer.adapterTraits.wrongAnswers()).toEqual([]);
       expect(firstAlarm(peer, SEEDS, first)).toBeNull();
