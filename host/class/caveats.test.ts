@@ -1,21 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { classCaveats } from './caveats.ts';
 
+const OF_ALL_FILES = ['messages during a start', 'early replies to snapshots'];
+
 test.each([
   [undefined, false, {}, []],
-  [
-    {},
-    false,
-    {},
-    ['the vote after a restart', 'disk errors', 'damaged files', 'messages during a start'],
-  ],
-  [{}, true, { errors: true }, ['damaged files', 'short writes', 'messages during a start']],
-  [
-    {},
-    true,
-    { damage: true },
-    ['disk errors', 'damage to the last write', 'messages during a start'],
-  ],
+  [{}, false, {}, ['the vote after a restart', 'disk errors', 'damaged files', ...OF_ALL_FILES]],
+  [{}, true, { errors: true }, ['damaged files', 'short writes', ...OF_ALL_FILES]],
+  [{}, true, { damage: true }, ['disk errors', 'damage to the last write', ...OF_ALL_FILES]],
 ])(
   'with the files %j, a shown vote %p and the faults %j, a pass omits %j',
   (files, showsVote, faults, expected) => {
@@ -50,5 +42,14 @@ test('the remedy that enables most checks comes first, and reads that a store se
   expect(classCaveats({ unread: [], conventions: {} }, hidden, { restarts: true })).toEqual([
     { names: expect.arrayContaining(['Leader Heeded']), remedy: 'show more' },
     { names: ['Commit Own Term'], remedy: 'show the terms' },
+    expect.objectContaining({ names: ['early replies to snapshots'], remedy: 'show more' }),
   ]);
+});
+
+test.each([
+  ['voters', ['initial learners']],
+  ['everyone', ['initial learners', 'initial non-members']],
+])('if runs start only with %s, a pass omits %j', (initialMembers, names) => {
+  const calibration = { unread: [], conventions: {}, initialMembers };
+  expect(classCaveats(calibration, {}, { restarts: true })).toMatchObject([{ names }]);
 });

@@ -25,6 +25,13 @@ async function play(choices, showsLog, script) {
   return runSchedule(peer, cluster.schedule());
 }
 
+function proposeAlone(cluster) {
+  cluster.elect(1);
+  cluster.isolate(1);
+  for (const command of [1, 2, 3]) cluster.propose(1, command);
+  cluster.settle();
+}
+
 function proposeBehindStalledDisk(cluster) {
   cluster.elect(1);
   cluster.stall(1);
@@ -50,16 +57,17 @@ test.each([
     const result = await play(
       { queue, bug: 'minority-commits', noop: 'on-demand' },
       false,
-      (cluster) => {
-        cluster.elect(1);
-        cluster.isolate(1);
-        for (const command of [1, 2, 3]) cluster.propose(1, command);
-        cluster.settle();
-      },
+      proposeAlone,
     );
     expect(result.verdict).toBe(verdict);
   },
 );
+
+test('a script ends with an error where a violation is withheld', async () => {
+  const choices = { ...EAGER, queue: 'chain', bug: 'minority-commits', noop: 'on-demand' };
+  const cluster = new Cluster(await hostClass(temporaryFolder(), choices, false));
+  expect(() => proposeAlone(cluster)).toThrow('`showsLog: true`');
+});
 
 test.each([
   ['queues its writes', { queue: 'immediate' }],

@@ -10,6 +10,7 @@ import type {
   LogView,
 } from '../../../contract/index.ts';
 import { sameEntry } from '../../node/commands.ts';
+import { shownTerm } from '../../node/shown-term.ts';
 
 export interface CapturedView extends PeerView {
   readonly log: CapturedLog;
@@ -212,5 +213,8 @@ export class CapturedLog implements LogView {
 }
 
 function isSame(a: LogEntry | undefined, b: LogEntry | undefined): boolean {
-  return a === b || (a !== undefined && b !== undefined && sameEntry(a, b));
+  return (
+    a === b ||
+    (a !== undefined && b !== undefined && sameEntry(a, b) && shownTerm(a) === shownTerm(b))
+  );
 }
