@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { invariantOf } from '../check/invariants/index.ts';
-import { doubtAfter, isInDoubt, NO_DOUBT } from './log-doubt.ts';
+import { doubtAfter, isInDoubt, NO_DOUBT, whyWithheld } from './log-doubt.ts';
 
 const entry = { index: 2, term: 1, command: 'c1.1' };
 const FACTS = { entry, index: 2, matchIndex: 2, follower: 2, term: 1, write: { request: 'c1.1' } };
@@ -39,3 +39,17 @@ test.each([
 ])('whether a check of one log is in doubt if %s', (_, earlier, lags, expected) => {
   expect(isWithheld('Commit Within Log', 'commit-behind-end', earlier, lags)).toBe(expected);
 });
+
+test.each([
+  ['change-pending', { commitIndex: 1 }, { 'commit index': 'not shown' }, true],
+  ['nothing-committed', { committedTerm: 1 }, { 'commit index': 'not shown' }, true],
+  ['several-voters', {}, { 'commit index': 'not shown' }, false],
+  ['change-pending', { commitIndex: 1 }, {}, false],
+])(
+  'whether %s with %j needs `commitIndex` if a class hides %j',
+  (code, facts, hidden, expected) => {
+    const world = { peer: { adapterTraits: { infersClaims: true, hidden } } };
+    const reason = whyWithheld(world, NO_DOUBT, { property: 'One Change at a Time', code, facts });
+    expect(reason).toEqual(expected ? expect.stringContaining('return `commitIndex`') : null);
+  },
+);

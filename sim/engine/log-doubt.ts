@@ -14,8 +14,8 @@ export interface LogDoubt {
   readonly hasQueue: boolean;
   /** Whether the history of the run holds a guess, which stays in doubt when all queues are empty. */
   readonly isLasting: boolean;
-  /** The first violation that was withheld. */
-  readonly withheld: Violation | null;
+  /** Why the first violation that was withheld has no verdict. */
+  readonly withheld: string | null;
 }
 
 export const NO_DOUBT: LogDoubt = { hasQueue: false, isLasting: false, withheld: null };
@@ -30,8 +30,8 @@ export function doubtAfter(doubt: LogDoubt, nodes: readonly NodeFacts[]): LogDou
 
 /** Whether `violation` may come from a wrongly inferred log. */
 export function isInDoubt(world: InvariantContext, doubt: LogDoubt, violation: Violation): boolean {
-  const basis = basisOf(world, violation);
-  if (basis === 'facts' || !doubt.hasQueue) return false;
+  const basis = doubt.hasQueue ? basisOf(world, violation) : 'facts';
+  if (basis === 'facts') return false;
   if (doubt.isLasting || doubt.withheld !== null) return true;
   const isRead = (id: number): boolean => violation.compares !== 'own' || id === violation.peer;
   return (
@@ -68,7 +68,26 @@ function basisOf({ peer }: InvariantContext, violation: Violation): 'facts' | 'h
   return readsLog ? 'logs' : 'facts';
 }
 
-/** Explains why a run has no verdict, and how to get one. */
-export function describeWithheld({ property }: Violation): string {
-  return `${property} cannot be decided, because the class queues its writes and hides the log in its memory; pass \`showsLog: true\` to hostRaft, and return \`commitIndex\`, \`log\` and \`snapshot\` from \`show\``;
+/** Without `commitIndex`, a class seems to have committed only its commands, and not the changes of its members. */
+function restsOnInferredCommit({ peer }: InvariantContext, violation: Violation): boolean {
+  const { infersClaims, hidden } = peer?.adapterTraits ?? {};
+  if (infersClaims !== true || hidden?.['commit index'] === undefined) return false;
+  const { code, facts } = violation;
+  const citesCommit = 'commitIndex' in facts || 'committedTerm' in facts;
+  return (
+    code === 'not-reconfigured' || (citesCommit && invariantOf(violation)?.judges === 'reconfigure')
+  );
+}
+
+/** Returns why `violation` is withheld and how to get a verdict, or null if it stands. */
+export function whyWithheld(
+  world: InvariantContext,
+  doubt: LogDoubt,
+  violation: Violation,
+): string | null {
+  const opening = `${violation.property} cannot be decided, because the class`;
+  if (restsOnInferredCommit(world, violation))
+    return `${opening} hides its commit index; return \`commitIndex\` from \`show\``;
+  if (!isInDoubt(world, doubt, violation)) return null;
+  return `${opening} queues its writes and hides the log in its memory; pass \`showsLog: true\` to hostRaft, and return \`commitIndex\`, \`log\` and \`snapshot\` from \`show\``;
 }

@@ -9,7 +9,7 @@ const MAX_PENDING = 200_000;
 export interface LimitReached {
   /**
    * The code is `stale` if a saved schedule, or a property's runs, did not reach what they should test. It is
-   * `inferred-log` if a check has failed on a log that was inferred from the writes of a class that queues them.
+   * `inferred-log` if a check has failed on a class's log or commit index, which was inferred and is in doubt.
    */
   readonly code: 'events' | 'zeno' | 'pending' | 'stale' | 'inferred-log';
   readonly message: string;

@@ -7,12 +7,6 @@ import type { ReportNote } from '../../lib/notes.ts';
 import { invariantOf } from '../check/invariants/index.ts';
 import { observes } from '../check/observations.ts';
 import { withNotes, type Violation } from '../check/violation.ts';
-import { isAboutLog } from './wrong-view.ts';
-
-const INFERRED_COMMIT: ReportNote = {
-  code: 'inferred-commit',
-  text: 'The commit index was inferred from the applied commands, so it may be too low. Return `commitIndex` from `show`.',
-};
 
 const INFERRED_CLAIMS: ReportNote = {
   code: 'inferred-claims',
@@ -20,14 +14,8 @@ const INFERRED_CLAIMS: ReportNote = {
 };
 
 export function withInferences(violation: Violation, traits: AdapterTraits): Violation {
-  const infersCommit =
-    traits.infersClaims === true && traits.hidden?.['commit index'] !== undefined;
-  const mayNeedCommit = restsOnLog(violation) || violation.code === 'not-reconfigured';
-  return withNotes(
-    violation,
-    traits.infersClaims === true && restsOnClaims(violation) ? INFERRED_CLAIMS : undefined,
-    infersCommit && mayNeedCommit ? INFERRED_COMMIT : undefined,
-  );
+  const isInferred = traits.infersClaims === true && restsOnClaims(violation);
+  return isInferred ? withNotes(violation, INFERRED_CLAIMS) : violation;
 }
 
 function restsOnClaims(violation: Violation): boolean {
@@ -39,8 +27,4 @@ function restsOnClaims(violation: Violation): boolean {
       each.kind === 'first-vote' ||
       (each.kind === 'acknowledgements' && each.from === violation.peer),
   );
-}
-
-function restsOnLog(violation: Violation): boolean {
-  return isAboutLog(violation) || invariantOf(violation)?.judges === 'reconfigure';
 }

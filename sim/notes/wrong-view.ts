@@ -35,7 +35,7 @@ export function withWrongView(violation: Violation, nodes: readonly Node[]): Vio
 }
 
 /** Whether the violation rests on the entries in a server's view. */
-export function isAboutLog(violation: Violation): boolean {
+function isAboutLog(violation: Violation): boolean {
   const { code, facts, kind } = violation;
   if (kind === 'contract') return code === 'dropped-entries';
   const check = invariantOf(violation);
