@@ -36,7 +36,7 @@ export type Choices = {
 
 export const PLAIN = Object.fromEntries(
   Object.entries(CHOICES).map(([name, [first]]) => [name, first]),
-) as Choices;
+) as unknown as Choices;
 
 /** It shrinks towards {@link PLAIN}. */
 export const anyClass = fc.noBias(
