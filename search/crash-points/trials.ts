@@ -55,6 +55,8 @@ export interface CrashOutcome {
   readonly findings: readonly CrashFinding[];
   /** Runs that a limit ended early. */
   readonly limits: number;
+  /** Explains the first violation that was withheld. Such runs are no part of `limits`. */
+  readonly withheld?: string | undefined;
 }
 
 /** A checkpoint taken after `position` of the original decisions. */
@@ -144,11 +146,13 @@ export class CrashTrials<S, M extends PeerMessage> {
       violation === null
         ? before.findings
         : [...before.findings, this.found(point, continuation, violation)];
+    const isWithheld = limit?.code === 'inferred-log';
     return {
       runs: before.runs + 1,
       events: before.events + position - from,
       findings,
-      limits: before.limits + (limit === null ? 0 : 1),
+      limits: before.limits + (limit === null || isWithheld ? 0 : 1),
+      withheld: before.withheld ?? (isWithheld ? limit.message : undefined),
     };
   }
 

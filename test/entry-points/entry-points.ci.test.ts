@@ -78,7 +78,7 @@ async function expectRow({ name, seed, recordedWith = name }): Promise<void> {
     expect(`${column}\n${output}`).toMatch(new RegExp(`Peer:? .*${name}\\.`));
     // The exit code of ask says that a run matched, and not that it passed.
     if (column !== 'ask')
-      expect(`${column}\n${output}`).toMatch(/Checks:? +\d+ evaluated|: \d+ checks/);
+      expect(`${column}\n${output}`).toMatch(/Checks:? +\d+ evaluated|: \d+ of \d+ checks/);
   }
   const library = await node(['library.js', name, String(seed), row.file]);
   Object.assign(cells, JSON.parse(library.output));

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { hostWithheld } from '../generated-classes/withheld.ts';
+import { hostWithheld, WITHHELD_RUN } from '../generated-classes/withheld.ts';
 import { PACKAGE, runProgramAlone } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { writeFiles } from '../write-files.ts';
@@ -17,10 +17,10 @@ const NOBODY_LEADS = `invariant({
   onElected: () => ({ code: 'led', facts: {} }),
 })`;
 
-/** The model has too many states for the search, and accepts no fourth operation. */
+/** The model has too many states for the search, and accepts no seventh operation. */
 const UNDECIDABLE = `{
-  name: 'wide', initial: [], request: () => 0, apply: (state) => [state, 0],
-  nextStates: (state) => state.length > 2 ? [] : Array.from({ length: 99 }, (_, i) => [...state, i]),
+  name: 'wide', initial: 1, request: () => 0, apply: (state) => [state, 0],
+  nextStates: (state) => state >= 8 ** 6 ? [] : Array.from({ length: 8 }, (_, i) => 8 * state + i),
   replica: { initial: 0, apply: (state) => [state, 0] },
 }`;
 
@@ -48,14 +48,17 @@ const CASES = {
     ['undecided histories'],
   ],
   withheld: [
-    `{ peer: await hostRaft({ entry: 'generated.js', learners: false }), scenario: 'adaptive-5' }`,
+    `{ peer: await hostRaft({ entry: 'generated.js', acknowledges: 'committed', learners: false }), scenario: 'saved',
+      scenarios: [{ ...calm, name: 'saved', draw: () => saved }] }`,
     'INCOMPLETE',
     [],
   ],
 };
 
 const HELPERS = `import { scenarioNamed } from 'raft-sim';
+  import { schedulesFrom } from 'raft-sim/property';
   const calm = scenarioNamed('calm');
+  const [{ scenario, seed, ...saved }] = schedulesFrom('withheld.json');
   const shorten = ({ config }) => ({ config: { ...config, healAtUs: 1e6, durationUs: 1e6 }, faults: [] });`;
 
 const cwd = temporaryFolder();
@@ -76,6 +79,7 @@ beforeAll(async () => {
         `${IMPORTS}\n${HELPERS}\nexport default defineConfig(${String(config)});`,
       ]),
     ),
+    'withheld.json': readFileSync(`test/guests/runs/${WITHHELD_RUN}.json`, 'utf8'),
     'library.mjs': readFileSync('test/same-account/library.mjs', 'utf8'),
   });
   await hostWithheld(cwd);
@@ -121,6 +125,24 @@ test.each(Object.entries(CASES))('the configuration %s', async (name, [, verdict
     namesOf(gaps.filter((gap) => !OF_CAMPAIGN.test(gap))),
   );
   expect(accepting.warnings).toEqual([]);
+});
+
+test('a withheld violation leaves crash points and a regression incomplete', async () => {
+  const file = readFileSync(join(cwd, 'withheld.json'), 'utf8').replace(
+    /"scenario": ?"test"/,
+    '"scenario":"saved"',
+  );
+  writeFiles(cwd, { 'saved/withheld.json': file });
+  for (const words of [
+    'crash-points saved/withheld.json --limit 1',
+    'fuzz --regressions saved --runs 1 --servers 3',
+  ]) {
+    const { code, out } = await runProgramAlone(
+      `${words} --jobs 1 --config withheld.config.mjs`.split(' '),
+      { cwd },
+    );
+    expect([code, out]).toEqual([6, expect.stringMatching(/INCOMPLETE: .*cannot be decided/)]);
+  }
 });
 
 describe('a test that takes only `scenario` and `without` from the configuration', () => {

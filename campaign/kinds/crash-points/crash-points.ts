@@ -77,6 +77,8 @@ export interface CrashTotals {
   readonly events: number;
   /** Runs that were cut short by a limit. */
   readonly limited: number;
+  /** Explains the first violation that was withheld, if one was. */
+  readonly withheld?: string | undefined;
   /** Absent if some runs are from a version that did not count checks. */
   readonly checks?: CheckCounts | undefined;
 }
@@ -89,6 +91,7 @@ export function addCrashTotals(a: CrashTotals, b: CrashTotals): CrashTotals {
     runs: a.runs + b.runs,
     events: a.events + b.events,
     limited: a.limited + b.limited,
+    withheld: a.withheld ?? b.withheld,
     checks: a.checks && b.checks && addCheckCounts(a.checks, b.checks),
   };
 }

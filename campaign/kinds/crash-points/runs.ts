@@ -1,7 +1,11 @@
 /** The worker side of `crash-points`: tries a batch of crash points. */
 import { identityOf } from '../../../record/cause/identity.ts';
 import type { CrashPoint } from '../../../search/crash-points/find.ts';
-import { CrashTrials, type CrashFinding } from '../../../search/crash-points/trials.ts';
+import {
+  CrashTrials,
+  type CrashOutcome,
+  type CrashFinding,
+} from '../../../search/crash-points/trials.ts';
 import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { identityDigest } from '../../engine/failure-log.ts';
@@ -18,6 +22,7 @@ export interface CrashResult {
   readonly runs: number;
   readonly events: number;
   readonly limits: number;
+  readonly withheld?: string | undefined;
   readonly checks: CheckCounts;
   /** The first failure of each identity, in the order of the points. */
   readonly findings: readonly DistinctFinding[];
@@ -35,15 +40,16 @@ export const crashPointJobs: JobKind<Schedule, readonly CrashPoint[], CrashResul
     const { peer } = registeredScenario(base.scenario);
     const trials = new CrashTrials(peer, base);
     const firsts = new Map<string, DistinctFinding>();
-    let sums = { runs: 0, events: 0, limits: 0 };
+    let sums: Omit<CrashOutcome, 'findings'> = { runs: 0, events: 0, limits: 0 };
     let found = 0;
     for (const [index, point] of points.entries()) {
       beginRun(index);
-      const { runs, events, limits, findings } = trials.try(point);
+      const { runs, events, limits, withheld, findings } = trials.try(point);
       sums = {
         runs: sums.runs + runs,
         events: sums.events + events,
         limits: sums.limits + limits,
+        withheld: sums.withheld ?? withheld,
       };
       found += findings.length;
       for (const finding of findings) {

@@ -43,6 +43,8 @@ export interface LastFailedOutcome {
   /** The numbers of runs that violated a check, and that were cut short. */
   readonly failed: number;
   readonly limited: number;
+  /** Explains each retry whose violation was withheld. Those are no part of `limited`. */
+  readonly withheld: readonly string[];
   readonly error: RaftSimError | null;
 }
 
@@ -90,12 +92,14 @@ export async function replayLastFailed(
   }
   const count = (wanted: RetryStatus): number =>
     [...findings.values()].filter(({ status }) => status === wanted).length;
-  const [failed, limited] = [count('failing'), count('unfinished')];
+  const withheld = [...findings.values()].flatMap((each) => each.withheld ?? []);
+  const [failed, limited] = [count('failing'), count('unfinished') - withheld.length];
   return {
     failures: log.reports,
     signatures: [...log.signatures],
     failed,
     limited,
+    withheld,
     error: log.error ?? error,
   };
 }
