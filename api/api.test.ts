@@ -9,12 +9,9 @@ import { registerScenario, scenarioNamed } from '../scenarios/index.ts';
 import { peerUnderTest } from '../scenarios/subject.ts';
 import { runProgramAlone } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
-import { hideWarnings } from '../test/expected-warnings.ts';
 import { ciTest, nightlyTest } from '../test/tiered-test.ts';
 
 // @isolated: registers a scenario.
-
-hideWarnings('RAFT_SIM_UNTESTED');
 
 describe('run', () => {
   test('returns the same run as replay', async () => {

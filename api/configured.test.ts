@@ -6,14 +6,11 @@ import { raft } from '../raft/index.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { breach, invariant } from '../sim/index.ts';
 import { errorOf } from '../test/error-of.ts';
-import { hideWarnings } from '../test/expected-warnings.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { fuzz } from './fuzz.ts';
 import { emptySchedule, expectSafe, runs, schedulesFrom, simulate } from './property/index.ts';
 import { run } from './run.ts';
 import { withInvariant } from './with-invariant.ts';
-
-hideWarnings('RAFT_SIM_UNTESTED');
 
 /** Any election violates it. */
 const nobodyLeads = (name = 'Nobody Leads') =>

@@ -4,9 +4,6 @@ import { describe, expect, test } from '@jest/globals';
 import { packAnswer, unpackAnswer } from '../host/realm/answers.ts';
 import { check } from '../linearizability/index.ts';
 import { agreeBeyondFields, hiddenContentOf, hiddenDifference } from './values/hidden-content.ts';
-import { hideWarnings } from '../test/expected-warnings.ts';
-
-hideWarnings('RAFT_SIM_UNTESTED');
 
 class View {
   #part;

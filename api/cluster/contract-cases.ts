@@ -153,6 +153,8 @@ function isEndless({ limit }: RunResult): boolean {
 /** Throws unless every run ended, and some run took a step or, with `needsCommit`, committed an entry. */
 function requireProgress(results: readonly RunResult[], needsCommit: boolean): void {
   const endless = results.find(isEndless);
+  if (endless?.limit?.code === 'inferred-log')
+    throw new Error(`not checked, as ${endless.limit.message}`);
   if (endless !== undefined)
     throw new Error(`not checked, as a run did not end within ${endless.events} events`);
   if (results.some(({ committed, events }) => (needsCommit ? committed : events) > 0)) return;

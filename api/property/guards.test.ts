@@ -5,9 +5,6 @@ import { leading, sized } from '../../test/tier.ts';
 import { expectSafe } from './expect-safe.ts';
 import { runForTest } from './failure.ts';
 import { runs } from './runs.ts';
-import { hideWarnings } from '../../test/expected-warnings.ts';
-
-hideWarnings('RAFT_SIM_UNTESTED');
 
 const peer = {
   ...raft,

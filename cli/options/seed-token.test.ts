@@ -18,9 +18,6 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { parseSeedRange } from './parse.ts';
-import { hideWarnings } from '../../test/expected-warnings.ts';
-
-hideWarnings('RAFT_SIM_UNTESTED');
 
 const hashIn = ({ out }: { out: string }) => /\b[0-9a-f]{16}\b/.exec(out)![0];
 

@@ -2,9 +2,6 @@ import { inspect } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { check } from '../../linearizability/index.ts';
 import { agreeBeyondFields, hiddenContentOf } from './hidden-content.ts';
-import { hideWarnings } from '../../test/expected-warnings.ts';
-
-hideWarnings('RAFT_SIM_UNTESTED');
 
 const KEY = Symbol('key');
 

@@ -12,7 +12,7 @@ import { runSchedule } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { writeFiles } from '../write-files.ts';
-import { adding, hostVariant } from './programs.ts';
+import { adding, hostVariant, STORING, SYNCING } from './programs.ts';
 
 /** The first violation in the first `seeds` seeds, or null. */
 function search(peer, seeds) {
@@ -119,16 +119,7 @@ test("the manual's service has writes that exceed a limit on size together", () 
 
 test('a program recovers from its files, and fails without them', async () => {
   const warnings = watchWarnings();
-  const server = [
-    adding(`import fs from 'node:fs';
-      function save() { fs.writeFileSync('new', JSON.stringify([term, votedFor, log])); fs.renameSync('new', 'state'); }
-      if (fs.existsSync('state')) [term, votedFor, log] = JSON.parse(fs.readFileSync('state'));`),
-    ['const log', 'let log'],
-    [
-      /const voters = |clearTimeout\(timer\);\s+timer = setTimeout\(send|commitUpTo\(Math|response.json\(\{ term, granted|for \(const response/g,
-      'save(); $&',
-    ],
-  ];
+  const server = [...STORING, SYNCING];
   const options = { restarts: true };
   const { violation, tally } = runTimed(await hostVariant({ server, options }), {}, [CRASH]);
   expect([violation, tally.faults.crash.applied, warnings()]).toEqual([null, 1, []]);
