@@ -44,6 +44,8 @@ test('a delayed message and the write that follows it still lead to the violatio
   expect(after(stepper, `goto ${last.number}`, `delay m${last.message} ${length}`)).toContain(
     'still a violation of Election Safety',
   );
+  // The faults of a heal phase could otherwise come first, such as the loss of that server.
+  expect(stepper.session.recording.decidedBeforeHeal).toBe(-1);
   expect((await replayed(stepper)).code).toBe(ExitCode.Violation);
 });
 
