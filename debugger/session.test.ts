@@ -184,7 +184,9 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
         // Runs on decisions omit events that no server notices.
         const { turn } = first;
         const isNoticed = turn.kind !== 'choose' || turn.decisions.length > 0;
-        expect(session.position).toBe(origin!.here + (isNoticed ? 1 : 0));
+        // The messages in flight arrive before the faults stop.
+        if (turn.kind === 'heal') expect(session.last?.name).toBe('heal');
+        else expect(session.position).toBe(origin!.here + (isNoticed ? 1 : 0));
         expect(branch.decisions.slice(0, 20)).toEqual(recording.decisions.slice(0, 20));
         expect(branch.result.inapplicable).toEqual([]);
       }),
