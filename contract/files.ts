@@ -93,6 +93,4 @@ export interface FileTraits {
   readonly losesPower: boolean;
   /** Whether it may be one in a run whose `fileCrashes` are `unstated`. */
   readonly losesPowerIfUnstated: boolean;
-  /** Whether the server with this state was seen to cut its log before it took a snapshot. */
-  readonly hasCutFirst?: ((state: unknown) => boolean) | undefined;
 }
