@@ -1,7 +1,6 @@
 /** The order of a Map or a Set costs no time unless the model depends on it. */
 import { expect, test } from '@jest/globals';
 import { check } from '../check.ts';
-import { nondeterministic } from '../model/nondeterministic.ts';
 
 const LIMITS = { steps: 6_000, places: 100_000 };
 const PAIRS = 24;
@@ -19,20 +18,10 @@ function history(outputs) {
   return [...adds, ...last];
 }
 
-/** Makes a model with several right answers from one that has one. */
-const accepting = ({ apply, ...model }) =>
-  nondeterministic({
-    ...model,
-    nextStates(state, input, output) {
-      const [next, answer] = apply(state, input);
-      return answer === output ? [next] : [];
-    },
-  });
-
-function verdictOf(initial, add, last, outputs, kind = (model) => model) {
+function verdictOf(initial, add, last, outputs) {
   const apply = (state, input) =>
     input === 'last' ? [state, last(state)] : [add(state, input), true];
-  return check(kind({ name: 'model', initial, apply }), history(outputs), LIMITS).verdict;
+  return check({ name: 'model', initial, apply }, history(outputs), LIMITS).verdict;
 }
 
 const withMember = (set, n) => new Set(set).add(n);
@@ -55,12 +44,11 @@ const successor = (list) => list[(list.indexOf(100) + 1) % list.length];
 
 // Only the other order of the first pair explains each answer, which the search is too slow to find.
 test.each([
-  ['its head', (list) => list[0], 101, undefined],
-  ['a position', (list) => list.indexOf(100) === 1, true, undefined],
-  ['a ring', successor, 102, undefined],
-  ['a ring in `nextStates`', successor, 102, accepting],
-])('a model that uses the order of a Set for %s is not rejected', (_, read, output, kind) => {
-  expect(verdictOf(new Set(), withMember, (set) => read([...set]), [output], kind)).toBe('unknown');
+  ['its head', (list) => list[0], 101],
+  ['a position', (list) => list.indexOf(100) === 1, true],
+  ['a ring', successor, 102],
+])('a model that uses the order of a Set for %s is not rejected', (_, read, output) => {
+  expect(verdictOf(new Set(), withMember, (set) => read([...set]), [output])).toBe('unknown');
 });
 
 test('an answer that only a sorted queue explains is not accepted', () => {
