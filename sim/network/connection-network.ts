@@ -21,6 +21,7 @@ import type { Envelope } from '../node/envelope.ts';
 import {
   ANY_INCARNATION,
   arrivalEvent,
+  BREAK_TIE,
   disconnectEvent,
   disconnectEnds,
   EventKind,
@@ -42,9 +43,6 @@ const MESSAGE_CUT = faultNamed('message-cut');
  * seconds.
  */
 const MAX_STALL_US: Us = 1_000_000;
-
-/** The tie-break that puts the notifications of a break before all other events of the instant. */
-export const BREAK_TIE = -1;
 
 /** A note that a connection broke. `lost` counts the messages lost in both directions. */
 export interface Disconnected {
