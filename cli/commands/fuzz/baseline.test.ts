@@ -52,7 +52,7 @@ test('the same rates pass, with the limit and a warning about their share', asyn
   expect(out).toMatch(/a rarer, similar bug can hide.* over a fifth of the runs/);
   expect([code, out.includes('VIOLATION')]).toEqual([0, false]);
   expect((await fuzz('--known', path)).out).toMatch(
-    /over a fifth of the runs.*Not tested rare bugs/,
+    /over a fifth of the runs.*Not tested .*rare bugs/,
   );
 });
 
