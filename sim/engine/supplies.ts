@@ -32,9 +32,9 @@ export class Supplies {
     };
   }
 
-  /** Prepares for a step at `nowUs` that draws from the stream `key`. */
-  begin(key: StreamKey, nowUs: Us): void {
-    this.chance?.begin(key);
+  /** Prepares for a step at `nowUs` that draws from the stream `key`, which `repeats` earlier steps have had. */
+  begin(key: StreamKey, nowUs: Us, repeats = 0): void {
+    this.chance?.begin(key, repeats);
     this.clock?.begin(key, nowUs);
     this.shared?.begin(nowUs + this.skippedUs);
   }

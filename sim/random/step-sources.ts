@@ -5,15 +5,18 @@
  */
 import type { Chance, Clock, Us, PeerConfig, SharedClock } from '../../contract/index.ts';
 import { below, draw, between, type StreamKey } from './choose.ts';
+import { mix32 } from './mix.ts';
 
 export class StepRandom implements Chance {
   // Private fields stay writable when strict mode freezes the configuration.
   #key: StreamKey = 0;
+  #repeats = 0;
   #drawn = 0;
 
-  /** Starts a step that draws from the stream `key`. */
-  begin(key: StreamKey): void {
+  /** Starts a step that draws from the stream `key`, which `repeats` earlier steps have had. */
+  begin(key: StreamKey, repeats = 0): void {
     this.#key = key;
+    this.#repeats = repeats;
     this.#drawn = 0;
   }
 
@@ -22,8 +25,13 @@ export class StepRandom implements Chance {
     return this.#key;
   }
 
+  get repeats(): number {
+    return this.#repeats;
+  }
+
   word(): number {
-    return draw(this.#key, this.#drawn++) >>> 0;
+    const word = draw(this.#key, this.#drawn++) >>> 0;
+    return this.#repeats === 0 ? word : mix32(word, this.#repeats) >>> 0;
   }
 
   below(n: number): number {
@@ -105,27 +113,29 @@ export class StepTime implements SharedClock {
 export interface Supplied {
   /** The step's random stream. */
   readonly key: StreamKey;
+  /** How many earlier steps have had that stream. @internal */
+  readonly repeats?: number;
   /** The step's clock reading. */
   readonly earliestUs: Us;
   /** The shared clock when the step began. @internal */
   readonly sharedUs?: Us;
 }
 
-const NOTHING: Supplied = { key: 0, earliestUs: 0, sharedUs: 0 };
+const NOTHING: Supplied = { key: 0, repeats: 0, earliestUs: 0, sharedUs: 0 };
 
 /** Returns the randomness and clock reading of the current step. */
 export function suppliedBy({ chance, clock, sharedClock }: PeerConfig): Supplied {
   if (chance === undefined && clock === undefined) return NOTHING;
-  const key = chance instanceof StepRandom ? chance.key : 0;
-  return { key, earliestUs: clock?.earliestUs ?? 0, sharedUs: sharedClock?.nowUs ?? 0 };
+  const { key, repeats } = chance instanceof StepRandom ? chance : NOTHING;
+  return { key, repeats, earliestUs: clock?.earliestUs ?? 0, sharedUs: sharedClock?.nowUs ?? 0 };
 }
 
 /** Restores the randomness and clock reading of a step, to replay it. */
 export function supplyAgain(
   { chance, clock, sharedClock }: PeerConfig,
-  { key, earliestUs, sharedUs = 0 }: Supplied,
+  { key, repeats, earliestUs, sharedUs = 0 }: Supplied,
 ): void {
-  if (chance instanceof StepRandom) chance.begin(key);
+  if (chance instanceof StepRandom) chance.begin(key, repeats);
   if (clock instanceof StepClock) clock.repeat(earliestUs);
   if (sharedClock instanceof StepTime) sharedClock.begin(sharedUs);
 }
