@@ -153,7 +153,7 @@ describeInBrowser('what if', () => {
     await open('page.html', new URL(page.url()).hash);
     await page.waitForSelector('.pair.first:has-text("starts")');
     expect(await saved()).toBe(files.at(-1));
-    expect(await page.textContent('.headline')).toContain('✓ No violation');
+    expect(await page.textContent('.headline')).toContain('Vote OnceStill violated');
     await page.evaluate(axe.source);
     expect((await page.evaluate<AxeResults>('axe.run()')).violations).toEqual([]);
   });

@@ -14,7 +14,7 @@ import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { pendingDecisions } from '../../sim/scheduler/enabled.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { recordingOfBug } from '../marked-bugs.ts';
-import { sized } from '../tier.ts';
+import { leading, sized } from '../tier.ts';
 import { neverElects, SEED, STALL } from './peers.ts';
 
 /** Returns every what-if but `cut`, each with the messages that it loses. */
@@ -142,7 +142,7 @@ async function hosted(adapter) {
 const PROPOSAL = { kind: 'propose', node: 1, command: 'y' };
 
 describe('the full checks contradict no pass', () => {
-  test.each([
+  const failures = [
     ['a double vote', () => recordingOfBug('double-vote')],
     ['a commit by counting', () => recordingOfBug('commit-by-counting')],
     ['an early acknowledgement, with a crash', () => recordingOfBug('early-ack')],
@@ -150,7 +150,10 @@ describe('the full checks contradict no pass', () => {
     ['a stall after a lost snapshot', () => recordingOfBug('snapshot-awaited-for-ever')],
     ['a stall of a later request', () => recordingOfBug('transfer-without-end')],
     ['a class that forgets what it has stored', () => hosted('forgetful-glue')],
-  ])(
+  ];
+
+  // The last row takes a minute, so only the nightly tier has it.
+  test.each(leading(failures, 6, 6))(
     '%s',
     async (_, record) => {
       const parent = await record();
