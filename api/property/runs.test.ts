@@ -187,6 +187,13 @@ describe('a violation', () => {
     expect(errorIn(result).stack).toMatch(/^SafetyViolation: Vote Once[^]+\n +at /);
   });
 
+  test('of a peer with `minVoters` names a seed that implies its size', () => {
+    const peer = { ...votesTwice, minVoters: 4 };
+    const result = check(peer, expectSafe, { peerModule: 'mine.ts' });
+    const [, seed] = /Original .* replay (.+) --peer mine\.ts$/m.exec(errorIn(result).message)!;
+    expect(run(peer, { seed }).hash).toBe(result.counterexample![0].hash);
+  });
+
   ciTest('of liveness is shrunk too', () => {
     const failures = temporaryFolder();
     const error = errorIn(check(neverVotes, expectSafe, { failures }));
