@@ -41,6 +41,7 @@ export const GAP_NAMES = [
   'initial learners',
   'initial non-members',
   'silent servers',
+  'missing timeouts',
   'how the program applies entries',
   'pre-vote',
   'replaced parts',

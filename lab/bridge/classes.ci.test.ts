@@ -22,11 +22,12 @@ test(
 );
 
 describe('a class that keeps entries behind its snapshot', () => {
-  /** Returns the exit code and the warnings. */
+  /** Returns the exit code, the warnings, and the gaps of the pass that concern the log. */
   async function fuzz(peer, runs) {
     const args = ['fuzz', '--peer', peer, '--runs', runs, '--jobs', '1'];
-    const { code, err } = await runProgramAlone(args, { cwd: temporaryFolder() });
-    return [code, ...(err.match(/^warning: .*/gm) ?? [])];
+    const { code, out, err } = await runProgramAlone(args, { cwd: temporaryFolder() });
+    const gaps = out.replaceAll(/\s+/g, ' ').match(/Leader Completeness|Trimmed Log/g) ?? [];
+    return [code, ...(err.match(/^warning: .*/gm) ?? []), ...gaps];
   }
 
   test(
@@ -36,6 +37,8 @@ describe('a class that keeps entries behind its snapshot', () => {
         0,
         expect.stringMatching(/cannot check Leader Completeness.*: Snapshot did not trim the log/),
         expect.stringContaining('Snapshot did not make the stored state smaller'),
+        'Leader Completeness',
+        'Trimmed Log',
       ]);
     },
     SLOW_MS,
@@ -50,6 +53,7 @@ describe('a class that keeps entries behind its snapshot', () => {
       expect(await fuzz(writeTrailingEntries(temporaryFolder(), cut), '3')).toEqual([
         0,
         expect.stringMatching(/cannot check .*: both log.snapshotIndex and log.lastIncludedIndex/),
+        'Leader Completeness',
       ]);
     },
     SLOW_MS,

@@ -16,6 +16,7 @@ const lazyPackage = (code) => ({
 
 function expectWorks({ adapterTraits }) {
   expect(adapterTraits.failedTrial).toBeUndefined();
+  expect(adapterTraits.caveats.flatMap(({ names }) => names)).toContain('missing timeouts');
   expect(adapterTraits.notes[0]).toMatch(
     /a vote is `granted: true`.*acknowledges.*a command is `value/,
   );
