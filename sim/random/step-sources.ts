@@ -114,7 +114,7 @@ export interface Supplied {
   /** The step's random stream. */
   readonly key: StreamKey;
   /** How many earlier steps have had that stream. @internal */
-  readonly repeats?: number;
+  readonly repeats?: number | undefined;
   /** The step's clock reading. */
   readonly earliestUs: Us;
   /** The shared clock when the step began. @internal */
