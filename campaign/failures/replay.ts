@@ -8,7 +8,8 @@ import { describeDecision } from '../../record/format/events.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { withBinding } from '../../lib/node/program-waits.ts';
 import { unobserved } from '../../sim/peer/printing.ts';
-import { outcomeOf, type RunResult } from '../../sim/run.ts';
+import type { Simulation } from '../../sim/engine/simulation.ts';
+import type { RunResult } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Observer } from '../../sim/world/observer.ts';
@@ -21,7 +22,6 @@ import {
   type RecordedRun,
 } from '../../project/files/recorded-run.ts';
 import { isUpgraded } from '../../project/files/upgrade-doubt.ts';
-import { NO_SUMS, sumsOf, type Sums } from '../kinds/fuzz/counters.ts';
 import { nondeterminismError, findDivergence } from './nondeterminism.ts';
 
 /** Receives the lines of each executed event. */
@@ -49,7 +49,7 @@ export type ChangedOutcome = 'same' | 'gone' | 'other';
 
 /**
  * Runs `schedule` twice. Only the first run is traced, or else observed, and stops at breakpoints.
- * `onProgress` is called every 1,000 events. Throws E_NONDETERMINISM if the runs differ.
+ * `onProgress` is called every 1,000 events, and `onEnd` after the first run. Throws E_NONDETERMINISM if the runs differ.
  */
 export function replay(
   peer: Peer,
@@ -58,8 +58,8 @@ export function replay(
   sink?: TraceSink,
   observer?: Observer,
   onProgress?: (run: 1 | 2, events: number) => void,
-): RecordedRun & { readonly sums: Sums } {
-  let sums = NO_SUMS;
+  onEnd: (simulation: Simulation) => void = () => {},
+): RecordedRun {
   const trace =
     sink === undefined ? undefined : new TraceLines(completePeer(peer), { keep: 0, sink });
   const [first, second] = withBinding(
@@ -68,14 +68,14 @@ export function replay(
         recordRun(peer, schedule, {
           ...(trace === undefined ? { observer } : { trace }),
           onProgress: (events) => onProgress?.(1, events),
-          onEnd: (simulation) => void (sums = sumsOf(outcomeOf(simulation), simulation)),
+          onEnd,
         }),
         unobserved(() =>
           recordRun(peer, schedule, { onProgress: (events) => onProgress?.(2, events) }),
         ),
       ] as const,
   );
-  if (first.result.hash === second.result.hash) return { ...first, sums };
+  if (first.result.hash === second.result.hash) return first;
   throw nondeterminismError({
     source,
     first: `hash ${first.result.hash}`,

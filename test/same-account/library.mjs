@@ -15,14 +15,17 @@ for (const name of process.argv.slice(2)) {
     expectSafe(run);
   });
   warnings = [];
-  const { errorInstance: error } = await fc.check(property, { numRuns: 2, seed: 1 });
+  const { errorInstance: error } = fc.check(property, { numRuns: 2, seed: 1 });
+  // A property warns once a promise has settled.
+  await Promise.resolve();
   const told = { warnings, error: error?.message };
   warnings = [];
   const { summary, untested } = fuzz(config, { servers: 3, seeds, shrink: false });
   warnings = [];
   // A copy of the configuration is a new test, which has not been warned yet.
   const accepting = runs({ ...config }, { servers: 3, failures: null, untested });
-  const { failed } = await fc.check(fc.property(accepting, expectSafe), { numRuns: 2, seed: 1 });
+  const { failed } = fc.check(fc.property(accepting, expectSafe), { numRuns: 2, seed: 1 });
+  await Promise.resolve();
   accounts[name] = { seeds, summary, property: told, accepting: { failed, warnings } };
 }
 console.log(JSON.stringify(accounts));
