@@ -50,11 +50,7 @@ export const GAP_NAMES = [
 /** The name of something that a pass does not cover: one of {@link GAP_NAMES}, or that of a check. */
 export type GapName = (typeof GAP_NAMES)[number] | (string & {});
 
-/**
- * Something that a pass does not cover. `campaign/coverage/caveats.ts` lists them all.
- *
- * @internal
- */
+/** Something that a pass does not cover. `campaign/coverage/caveats.ts` lists them all. */
 export interface Caveat {
   /** There is at least one. */
   readonly names: readonly GapName[];

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { portableText } from '../../lib/portable-paths.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { schedulesFrom, simulate } from '../../api/property/index.ts';
 import { replayRegression } from '../../api/regression.ts';
@@ -115,7 +116,7 @@ ciTest('replay and each report of fuzz pass with the warning', async () => {
   ];
   for (const { code, out } of [await run('replay', path), await run(...fuzz)])
     expect([code, out.replaceAll(/\s+/g, ' ')]).toEqual([0, expect.stringContaining(WARNING)]);
-  const warning = join(dirname(path), WARNING);
+  const warning = portableText(join(dirname(path), WARNING));
   expect(JSON.parse(readFileSync(json, 'utf8')).facts).toContainEqual(['Warning', warning]);
   expect(readFileSync(junit, 'utf8')).toContain(`<skipped>${warning}</skipped>`);
 });
