@@ -19,7 +19,7 @@ import {
 import {
   allInvariants,
   endToEndInvariants,
-  registerInvariant,
+  useProjectInvariants,
 } from '../../sim/check/invariants/index.ts';
 import { allStrategies, registerStrategy, strategyNamed } from './index.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
@@ -191,13 +191,13 @@ describe('a custom invariant', () => {
   test('checks every run after its registration', () => {
     const schedule = drawn('portfolio', 1);
     expect(runSchedule(raft, schedule).violation).toBeNull();
-    registerInvariant(noTermTwo);
+    useProjectInvariants([noTermTwo]);
     expect(endToEndInvariants.at(-1)).toBe(noTermTwo);
     expect(runSchedule(raft, schedule).violation?.property).toBe('No Term 2');
     expect(runSchedule(raft, schedule, { invariants: before }).violation).toBeNull();
-    registerInvariant(noTermTwo);
+    useProjectInvariants([noTermTwo]);
     expect(allInvariants).toHaveLength(before.length + 1);
-    expect(caught(() => registerInvariant({ ...noTermTwo })).code).toBe('E_USAGE');
+    expect(caught(() => useProjectInvariants([noTermTwo, { ...noTermTwo }])).code).toBe('E_USAGE');
   });
 
   test('has a signature, a shrunk run and a counterexample with witnesses', () => {
