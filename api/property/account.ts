@@ -3,7 +3,7 @@
  * synchronous one makes all its runs before any promise settles, so the warning waits for a promise.
  */
 import { findCaveats } from '../../campaign/coverage/caveats.ts';
-import { findGaps } from '../../campaign/coverage/gaps.ts';
+import { checksOfCampaign, findGaps } from '../../campaign/coverage/gaps.ts';
 import { RunningTotals } from '../../campaign/kinds/fuzz/totals.ts';
 import { warnOfCaveats, withoutAccepted, type GapName } from '../../contract/caveat.ts';
 import type { Peer } from '../../contract/peer.ts';
@@ -12,7 +12,6 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import type { RunOutcome } from '../../sim/run.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
-import { checksOfCampaign } from '../fuzz.ts';
 
 /** An asynchronous property counts as a campaign once it has made fast-check's default number of runs. */
 const ASYNCHRONOUS_RUNS = 100;

@@ -1,4 +1,5 @@
 /** Checks that runs make progress. */
+import { checksOfCampaign } from '../../campaign/coverage/gaps.ts';
 import { describeSnapshotErrors, sumsOf, type Sums } from '../../campaign/kinds/fuzz/counters.ts';
 import { checksRecovery, fuzzEvidence } from '../../campaign/kinds/fuzz/evidence.ts';
 import { progressCountsOf } from '../../campaign/kinds/fuzz/progress.ts';
@@ -6,7 +7,6 @@ import { RunningTotals } from '../../campaign/kinds/fuzz/totals.ts';
 import { decide } from '../../campaign/verdict.ts';
 import type { Peer } from '../../contract/peer.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
-import { checksOfCampaign } from '../fuzz.ts';
 import type { SimulatedRun } from './failure.ts';
 
 /** A property does not announce its end, so progress is checked after every so many runs. */
