@@ -25,8 +25,6 @@ import { jobsOfShard, type Shard } from '../../engine/shard.ts';
 import { startThreads } from '../../engine/workers.ts';
 import { confirmFailure, reportFailure, type FailureReport } from '../../failures/failure.ts';
 import { crashPointJobs, type CrashResult, type DistinctFinding } from './runs.ts';
-import { runToEnd } from '../../../sim/run.ts';
-import { withheldIn } from '../../verdict.ts';
 
 /** Enough to amortise replaying up to the first point, and few enough to balance the workers. */
 const POINTS_PER_TASK = 25;
@@ -59,8 +57,6 @@ export interface CrashFailure {
 /** Where servers can crash in a run. */
 export interface CrashPlaces {
   readonly base: CrashBase;
-  /** Explains the violation that the run withholds without an inserted crash, if it does. */
-  readonly withheldInBase: readonly string[];
   /** The number of possible crashes in the run. */
   readonly ways: number;
   /** How many of these have distinct effects. */
@@ -109,14 +105,7 @@ export function findCrashPlaces({
 }: Pick<CrashRequest, 'scenario' | 'schedule' | 'maxDecisions' | 'limit'>): CrashPlaces {
   const base = crashBase(scenario.peer, schedule, maxDecisions);
   const { points, ways } = findCrashPoints(scenario.peer, base.schedule);
-  const withheldInBase = withheldIn(runToEnd(scenario.peer, base.schedule));
-  return {
-    base,
-    withheldInBase,
-    ways,
-    different: points.length,
-    chosen: sampleEvenly(points, limit),
-  };
+  return { base, ways, different: points.length, chosen: sampleEvenly(points, limit) };
 }
 
 /** `onProgress` also receives the number of points. Rejects only on internal errors. */
