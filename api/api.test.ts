@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { run as commandLine } from '../test/command-line.ts';
+import { Session } from '../debugger/session.ts';
+import { drawSwarm, EVERYTHING } from './simulator.ts';
 import { fuzz, modernRaft, raft, RaftSimError, run, runSchedule, type Peer } from '../index.ts';
 import { doubleVote } from '../scenarios/bugs/votes.ts';
 import { registerScenario, scenarioNamed } from '../scenarios/index.ts';
@@ -124,4 +126,13 @@ describe('fuzz', () => {
 ciTest('the root entry point bundles for a browser', async () => {
   const options = { bundle: true, write: false, platform: 'browser', logLevel: 'silent' } as const;
   expect((await build({ ...options, entryPoints: ['index.ts'] })).errors).toEqual([]);
+});
+
+test('a schedule from drawSwarm has its history checked, and gives a debugger the same run', () => {
+  const { config } = drawSwarm(1, 3, EVERYTHING);
+  const short = { ...config, healAtUs: 3_000_000, durationUs: 3_000_000 };
+  const schedule = { scenario: 'mine', seed: 1, config: short, faults: [] };
+  const { hash, evaluations } = runSchedule(raft, schedule);
+  expect(evaluations['Linearizability']).toBeGreaterThan(0);
+  expect(new Session(raft, schedule).recording.result.hash).toBe(hash);
 });

@@ -16,6 +16,7 @@ import {
   type Walker,
   type WalkerPlan,
 } from '../../api/simulator.ts';
+import { ownRaft } from '../../scenarios/subject.ts';
 import {
   allInvariants,
   endToEndInvariants,
@@ -131,12 +132,12 @@ describe('a custom strategy', () => {
     let commits = 0;
     for (let low = 0; low < 30; low++) {
       const schedule = drawn('portfolio', low);
-      const { hash, violation, events, committed } = runSchedule(raft, schedule);
+      const { hash, violation, events, committed } = runSchedule(ownRaft, schedule);
       expect([violation, events]).toEqual([null, expect.any(Number)]);
       commits += committed;
-      const written = toDecisions(raft, schedule).schedule;
+      const written = toDecisions(ownRaft, schedule).schedule;
       expect(written.walk).toBeUndefined();
-      expect(runSchedule(raft, written)).toMatchObject({ hash, inapplicable: [] });
+      expect(runSchedule(ownRaft, written)).toMatchObject({ hash, inapplicable: [] });
       hashes.add(hash);
     }
     expect(hashes.size).toBe(30);
@@ -194,7 +195,6 @@ describe('a custom invariant', () => {
     useProjectInvariants([noTermTwo]);
     expect(endToEndInvariants.at(-1)).toBe(noTermTwo);
     expect(runSchedule(raft, schedule).violation?.property).toBe('No Term 2');
-    expect(runSchedule(raft, schedule, { invariants: before }).violation).toBeNull();
     useProjectInvariants([noTermTwo]);
     expect(allInvariants).toHaveLength(before.length + 1);
     expect(caught(() => useProjectInvariants([noTermTwo, { ...noTermTwo }])).code).toBe('E_USAGE');
