@@ -37,6 +37,7 @@ export const GAP_NAMES = [
   'damage to the last write',
   'the vote after a restart',
   'messages during a start',
+  'the log in memory',
   'early replies to snapshots',
   'initial learners',
   'initial non-members',

@@ -53,3 +53,11 @@ test.each([
   const calibration = { unread: [], conventions: {}, initialMembers };
   expect(classCaveats(calibration, {}, { restarts: true })).toMatchObject([{ names }]);
 });
+
+test.each([
+  [false, ['the log in memory']],
+  [true, []],
+])('with `showsLog` %p, a pass omits %j', (showsLog, names) => {
+  const caveats = classCaveats({ unread: [], conventions: { showsLog } }, {}, { restarts: true });
+  expect(caveats.flatMap((each) => each.names)).toEqual(names);
+});
