@@ -60,6 +60,8 @@ function basisOf({ peer }: InvariantContext, violation: Violation): 'facts' | 'h
   const { entries, configuration, matchOf, request, also } =
     check.breaches[code]?.subject?.(facts) ?? {};
   if (kind === 'end-to-end' && request !== undefined) return 'history';
+  // The term of a restored snapshot is that of the last entry in its history, which may be a guess.
+  if (code === 'kept-behind-snapshot') return 'history';
   // A message or a restart is compared with the disk, and a write with an earlier one.
   if (also === 'stored' || refersTo[0]?.kind === 'first-write') return 'facts';
   // The subject of any election includes the configuration, even for a check that reads only roles.
