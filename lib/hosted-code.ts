@@ -15,8 +15,8 @@ export interface HostedProgram {
 /** By the path or the command of the code. */
 export const hostedCode = new Map<string, IsolatedCode | HostedProgram>();
 
-/** The key in {@link hostedCode} of a peer's own code, by the peer's traits, which its wrappers share. */
-export const hostedKeys = new WeakMap<object, string>();
+/** The key in {@link hostedCode} of a peer's own code, by the peer's traits or else its name, which its wrappers share. */
+export const hostedKeys = new Map<object | string, string>();
 
 /** The state of a server whose code has tasks of its own, such as goroutines. */
 export abstract class HostedTasks {

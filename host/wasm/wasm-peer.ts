@@ -42,7 +42,7 @@ export async function wasmPeer<M extends PeerMessage = WasmMessage>(
   const peer = createModulePeer(source, bytes, options);
   loadedModules.set(source, bytes);
   hostedCode.set(path, { files: () => [path] });
-  hostedKeys.set(peer.adapterTraits!, path);
+  hostedKeys.set(peer.adapterTraits ?? peer.name, path);
   return peer;
 }
 

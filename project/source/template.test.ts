@@ -1,7 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { wasmPeer } from '../../host/wasm/wasm-peer.ts';
 import { hostedCode, hostedKeys } from '../../lib/hosted-code.ts';
+import { resolvePeer } from '../../scenarios/resolve-subject.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { writeFiles } from '../../test/write-files.ts';
 import { findTemplateRaft } from './template.ts';
@@ -35,6 +37,13 @@ test("a reformatted copy is still the template's, but an edited one and the orig
     'formatted.mts',
   );
   expect(copyIn({ files: () => others })).toBe('none');
+});
+
+test('a WebAssembly module is noticed through a wrapper of its peer', async () => {
+  const module = join(directory, 'raft.wasm');
+  copyFileSync('cli/templates/wasm/raft.wasm', module);
+  const peer = resolvePeer(await wasmPeer({ module }), 'test');
+  expect(basename(findTemplateRaft(peer))).toBe('raft.wasm');
 });
 
 test.each([

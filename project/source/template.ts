@@ -29,14 +29,13 @@ export function findTemplateRaft(peer: Peer): string | undefined {
 }
 
 function testedFiles(peer: Peer): readonly string[] {
-  if (peer.adapterTraits !== undefined) {
-    const code = hostedCode.get(hostedKeys.get(peer.adapterTraits) ?? '');
-    if (code === undefined) return [];
+  const code = hostedCode.get(hostedKeys.get(peer.adapterTraits ?? peer.name) ?? '');
+  if (code !== undefined) {
     return 'files' in code
       ? code.files()
       : code.command.map((word) => resolve(code.directory, word));
   }
-  if (isBuiltInPeer(peer)) return [];
+  if (peer.adapterTraits !== undefined || isBuiltInPeer(peer)) return [];
   // A command runs a bundle, whose frames do not name the user's files.
   const { peer: exported, config } = currentSetup();
   return (exported?.module ?? config)?.sources ?? unobserved(() => filesOf(completePeer(peer)));
