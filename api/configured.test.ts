@@ -65,7 +65,7 @@ describe.each([
       peer,
       invariants: [nobodyLeads()],
       with: ['Commit Progress'],
-      without: ['Nobody Leads'],
+      without: ['Vote Once'],
     });
     const { violation, schedule } = use(peer);
     expect([violation.property, schedule.config.with]).toEqual([
@@ -73,6 +73,26 @@ describe.each([
       ['Commit Progress'],
     ]);
   });
+});
+
+test('a bare peer skips an invariant that its configuration disables, and gets one that is added later', () => {
+  const peer = mine();
+  const given = { peer, invariants: [nobodyLeads()], without: ['Nobody Leads'] };
+  defineConfig(given);
+  expect(violated(firstOf(peer))).toBeNull();
+  given.invariants.push(nobodyLeads('Later'));
+  given.invariants = given.invariants.slice(1);
+  expect([defineConfig(given) === given, violated(firstOf(peer))]).toEqual([true, 'Later']);
+});
+
+test('two configurations may each make an invariant, and another peer may borrow their `without`', () => {
+  const peer = mine();
+  const define = () => defineConfig({ peer, invariants: [nobodyLeads()], options: { limit: 2 } });
+  const [{ without }] = [define(), define()];
+  expect([firstOf(peer), firstOf(raft, { without })].map(violated)).toEqual([
+    'Nobody Leads',
+    'Nobody Leads',
+  ]);
 });
 
 test('the scenario is that of the options or the seed, or else that of the configuration', () => {
@@ -145,6 +165,7 @@ describe('the warning of a property', () => {
   async function warningsOf(use) {
     const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
     await use();
+    await new Promise((resolve) => setImmediate(resolve));
     const texts = warn.mock.calls.map(([text]) => text);
     warn.mockRestore();
     return texts;
@@ -163,13 +184,16 @@ describe('the warning of a property', () => {
     expect(await warningsOf(() => assertOn(runs(bare('b'), { ...CALM, untested })))).toEqual([]);
   });
 
-  test('comes once for a chain, and for an asynchronous property', async () => {
+  test('comes once for a chain, and tells an asynchronous property what no run has reached', async () => {
     const [chained, awaited] = [bare('c'), bare('d')];
     const chain = fc.nat().chain(() => runs(chained, CALM));
     expect(await warningsOf(() => assertOn(chain))).toHaveLength(1);
     const property = fc.asyncProperty(runs(awaited, CALM), async (each) => expectSafe(each));
     const texts = await warningsOf(() => fc.assert(property, { numRuns: 3 }));
-    expect(texts).toEqual([expect.stringContaining('claims (needed by')]);
+    expect(texts).toEqual([
+      expect.stringContaining('claims (needed by'),
+      expect.stringContaining('(never triggered)'),
+    ]);
   });
 
   test('does not come if the property fails', async () => {

@@ -45,7 +45,8 @@ function overrides(choice: RuleChoice, list: 'with' | 'without', name: string): 
   return choice[list]?.includes(name) === true && other === undefined;
 }
 
-function impliedConfig(source: string, peer: unknown, { without }: RuleChoice): Config {
+function impliedConfig(source: string, peer: unknown, choice: RuleChoice): Config {
+  const { without } = choice;
   const configs = configsBehind(peer, without).map((each) => checkConfig(each, source, 'config'));
   const all = <T>(list: (config: Config) => readonly T[] | undefined): T[] => [
     ...new Set(configs.flatMap((each) => list(each) ?? [])),
@@ -57,10 +58,18 @@ function impliedConfig(source: string, peer: unknown, { without }: RuleChoice): 
   const ownInvariants = [...new Set([...own, ...rules])];
   const checked =
     ownInvariants.length > own.length ? withMembers(peer as Checked, { ownInvariants }) : peer;
+  // A test may use the list `without` of a configuration for another peer, which lacks its options.
+  const declared = (peer as Peer | undefined)?.options ?? {};
+  const options = Object.entries(only?.options ?? {}).filter(([name]) => name in declared);
+  const named = [...(without ?? []), ...(choice.with ?? [])];
+  const invariants = all((each) =>
+    each.invariants?.filter(({ name }) => named.includes(name) || !each.without?.includes(name)),
+  );
   return {
     peer: checked as Peer,
-    ...(only?.options && { options: only.options }),
-    invariants: all(({ invariants }) => invariants),
+    ...(options.length > 0 && { options: Object.fromEntries(options) }),
+    // Two configurations of one peer may each have made the same invariant.
+    invariants: [...new Map(invariants.map((each) => [each.name, each])).values()],
     scenarios: all(({ scenarios }) => scenarios),
     strategies: all(({ strategies }) => strategies),
     with: all((each) => each.with),

@@ -69,15 +69,15 @@ export interface Config {
  */
 export function defineConfig(config: Config): Config {
   argumentsOf('defineConfig').object('config', config);
-  // A copy would hide that a promise or a collection is no configuration.
-  if ('then' in config || Symbol.iterator in config) return config;
   // Each configuration gets a list of its own, by which `configsBehind` knows it.
   const { without = [] } = config;
   const own: unknown = Array.isArray(without) ? [...without] : without;
-  const defined = Object.defineProperty({ ...config }, 'without', {
+  const defined = Object.isFrozen(config) ? { ...config } : config;
+  Object.defineProperty(defined, 'without', {
     value: own,
     enumerable: config.without !== undefined,
     writable: true,
+    configurable: true,
   });
   definedConfigs.add(defined);
   return defined;

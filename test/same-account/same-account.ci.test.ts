@@ -158,6 +158,11 @@ describe('a test that takes only `scenario` and `without` from the configuration
     ['is defined', `defineConfig({ peer: raft, invariants })`, 'Nobody Leads'],
     ['is a plain object', `{ peer: raft, invariants }`, 'runs(config)'],
     ['is a copy', `{ ...defineConfig({ peer: raft }), invariants }`, 'runs(config)'],
+    [
+      'is a copy with a list',
+      `{ ...defineConfig({ peer: raft, without: [] }), invariants }`,
+      'runs(config)',
+    ],
   ])('fails if that %s', (_, config, expected) => {
     const folder = writeFiles(join(cwd, 'earlier'), {
       'raft-sim.config.mjs': `${IMPORTS} const invariants = [${NOBODY_LEADS}]; export default ${config};`,
