@@ -197,11 +197,13 @@ function toDecisionSchedule(
   });
 }
 
-function notFailing(source: string, { verdict }: RunResult): RaftSimError {
+function notFailing(source: string, { limit }: RunResult): RaftSimError {
   return new RaftSimError('E_USAGE', {
     source,
-    found: verdict === 'limit' ? 'a run that reaches a limit' : 'a run that violates no invariant',
-    expected: 'one that does',
+    found: limit
+      ? `a run without a verdict (${limit.message})`
+      : 'a run that violates no invariant',
+    expected: limit ? 'a violation' : 'one that does',
     hint: 'The corpus holds schedules that once failed. To save the failure of your own assertion, turn it into an invariant with withInvariant.',
   });
 }
