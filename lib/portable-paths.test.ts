@@ -31,6 +31,7 @@ test.each([
   'Cannot POST /raft/vote',
   "open '/data/wal/1.log'",
   'http://n1/tmp/a.js:1',
+  'bad record at /srv/raft/wal.log:4096',
   'go.etcd.io/raft/v3@v3.7.0/log.go:12',
   '/tmpfile and /home/melanie',
 ])('%j stays', (text) => {

@@ -38,7 +38,7 @@ const START = String.raw`(?<=^|[\s'"\x60([{<=,;:|]|\\[nt])(?:file://(?:/(?=[A-Za
 
 /** The folders of any other source line, such as one in the library of Python or Go. */
 const FOREIGN_SOURCE = new RegExp(
-  String.raw`${START}(?:[A-Za-z]:)?(?:[/\\][^\s/\\'"():]+)+(?=[/\\][\w.-]+\.\w+(?::\d|", line \d))`,
+  String.raw`${START}(?:[A-Za-z]:)?(?:[/\\][^\s/\\'"():]+)+(?=[/\\][\w.-]+\.(?:[cm]?[jt]sx?|py|go|s|rs|c|cc|cpp|h|zig)(?::\d|", line \d))`,
   'g',
 );
 
