@@ -46,7 +46,7 @@ export function withMember(
   const [start, end] = [edit.offset, edit.offset + edit.content.length];
   const options = { insertSpaces: indent[0] === ' ', tabSize: indent.length };
   // The formatter would also rearrange the user's own text.
-  const layout = format(edited, { offset: 0, length: end }, options).filter(
+  const layout = format(edited, { offset: 0, length: end + 1 }, options).filter(
     ({ offset, length }) => offset >= start && offset + length <= end,
   );
   return Buffer.from(applyEdits(edited, layout), 'latin1');

@@ -12,7 +12,7 @@ void test('the store loses no acknowledged write, and answers as one copy would'
     durationUs: { min: 1e6, max: 2e6 },
   });
   const property = fc.property(short, (schedule) => {
-    const run = simulate(store, schedule);
+    const run = simulate(store, schedule, { untested: ['membership changes', 'Commit Progress'] });
     expectSafe(run);
     const answered = run.history.filter(({ output }) => output !== undefined);
     assert.ok(answered.length > 0, 'the clients got answers');

@@ -18,8 +18,17 @@ void test('the first candidate becomes the leader, and commits a command', () =>
   assert.equal(log.entryAt(commitIndex)?.command, 'a command');
 });
 
+// A pass warns of what it does not cover, except for these. Remove each as your Raft gains it.
+const untested = [
+  'reads',
+  'membership changes',
+  'Snapshot Truth',
+  'replies to clients',
+  'Commit Progress',
+];
+
 // A failure prints the command that replays it. The first one is the planted bug of the peer.
 void test('no run violates an invariant', async () => {
-  const anyRun = runs(config, { untested: ['reads', 'membership changes'] });
+  const anyRun = runs(config, { untested });
   await fc.assert(fc.property(anyRun, expectSafe), { numRuns: 500, includeErrorInReport: true });
 });
