@@ -10,6 +10,7 @@ import * as host from '../host/index.ts';
 import { createRaftPeer, fuzz, raft, run, withInvariant } from '../index.ts';
 import { goLab, LAB_TESTS, runLab, runLabClass } from '../lab/index.ts';
 import { check, readHistory, register } from '../linearizability/index.ts';
+import { Recording } from '../record/recording.ts';
 
 const schedule = emptySchedule();
 const withConfig = (more) => ({ ...schedule, config: { ...schedule.config, ...more } });
@@ -34,6 +35,8 @@ test.each([
   ['Cluster', 'oops', () => new Cluster(raft, { oops })],
   ['its timeouts', 'raft.oops', () => new Cluster(raft, { raft: { oops } })],
   ['its bootstrap', 'bootstrap.oops', () => new Cluster(raft, { bootstrap: { oops } })],
+  ['its crashes', 'survival.oops', () => new Cluster(raft).crash(1, { oops })],
+  ['Recording', 'oops', () => new Recording(raft, schedule, { oops })],
   ['contractCases', 'oops', () => contractCases(raft, { oops })],
   ['checkConformance', 'oops', () => checkConformance(raft, { oops })],
   ['loadLabPeer', 'oops', () => loadLabPeer('a.ts', { oops })],

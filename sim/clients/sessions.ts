@@ -136,7 +136,7 @@ export function withExpiringSessions<S, I, O>(
 ): Replica<WithExpiry, I, O> {
   argumentsOf('withExpiringSessions')
     .object('service', service, 'apply')
-    .object('options', options)
+    .known(options, ['idleRequests'])
     .number('idleRequests', options.idleRequests);
   const { idleRequests } = options;
   const lasting = withSessions(service) as Replica<WithSessions, I, O>;
