@@ -8,7 +8,7 @@ import { claims, describe, type EtcdMessage } from './messages.ts';
 test.each<[unknown, string]>([
   [
     { preVote: true },
-    'expected directory, library, features, config, deferInputs, reuseIds, env, name',
+    'expected one of directory, library, features, config, deferInputs, reuseIds, env, name',
   ],
   [{ features: { prevote: true } }, 'expected one of preVote, checkQuorum'],
   [{ features: { preVote: 1 } }, 'at features.preVote: found 1, expected true or false'],

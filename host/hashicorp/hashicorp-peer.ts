@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { OptionSpec, OptionSpecs, OptionValue, Peer, Service } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
+import { readQuorum } from '../../sim/check/invariants/reads.ts';
 import { buildPeer, type CallMessage } from '../goroutines/goroutine-peer.ts';
 import { GoroutineServer } from '../goroutines/server.ts';
 import type { Kinds } from '../goroutines/messages.ts';
@@ -255,7 +256,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     caveats: [{ names: ['replaced parts'], why: 'NetworkTransport and FileSnapshotStore' }],
     ...(isApplication && {
       caveats: [
-        ...(verifies ? [{ names: ['Read Quorum'], why: 'your code calls VerifyLeader' }] : []),
+        ...(verifies ? [{ names: [readQuorum.name], why: 'your code calls VerifyLeader' }] : []),
         ...(hasPreVote && features.preVote !== true
           ? [
               {

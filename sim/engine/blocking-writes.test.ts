@@ -55,7 +55,7 @@ test('a walk and its decisions have the same hash', () => {
 });
 
 test('a blocked server gets no input, and a crash loses its write', () => {
-  const cluster = new Cluster(blocking, { peers: 1 });
+  const cluster = new Cluster(blocking, { servers: 1 });
   cluster.elect(1);
   const { commitIndex, log } = cluster.view(1);
   cluster.stall(1);

@@ -110,7 +110,7 @@ const driven: Make = (low) => () => {
     servers: 3,
     kinds: completePeer(raft),
     seed,
-    isReply: ({ type }) => type.endsWith('Reply'),
+    isReply: ({ message }) => message.type.endsWith('Reply'),
   });
   network.reliable = low % 2 === 0;
   network.longReordering = low % 3 === 0;

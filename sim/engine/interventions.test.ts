@@ -167,7 +167,7 @@ describe('a checkpoint of an externally driven simulation with an RPC network', 
       servers: 3,
       kinds: completePeer(raft),
       seed: SEED,
-      isReply: (message) => message.type.endsWith('Reply'),
+      isReply: ({ message }) => message.type.endsWith('Reply'),
     });
     network.reliable = false;
     for (const id of [1, 2, 3]) network.register(id, 1);

@@ -8,7 +8,7 @@ const call = (destroys) => ({ type: 'saveBlob', file: { rarity: 3, destroys } })
 /** Weighs a step of a follower whose last entry has `term`. */
 function weigh(targets, effect, given = {}) {
   const { term = 2, incarnation = 1, pendingWrites = 0, isAtRisk = true, ...rest } = given;
-  const durable = { pendingWrites, files: { isAtRisk: () => isAtRisk } };
+  const durable = { pendingWrites, losesPower: true, files: { isAtRisk: () => isAtRisk } };
   const memory = { lastIndex: 7, entryAt: () => ({ term }) };
   const node = { id: 1, incarnation, durable, memory };
   const parts = Number(effect !== SEND);

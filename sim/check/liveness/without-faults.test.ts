@@ -88,8 +88,12 @@ const LAPSES: readonly (readonly [code: string, mistake: string, peer: Peer])[] 
   ],
   [
     'not-replicated',
-    'counts a probe against its byte limit',
-    fixing(PROMPT, { maxInflightBytes: 20 }),
+    'sends a new entry to only one follower',
+    altered((all, { type }, { leader }) =>
+      all.filter(
+        (each) => type !== 'propose' || each.type !== 'send' || each.to !== (leader % 3) + 1,
+      ),
+    ),
   ],
   ['stepped-down', 'counts a new voter as inactive', fixing(PROMPT, { checkQuorum: true })],
   [
