@@ -143,7 +143,7 @@ describe('the caveats of a pass', () => {
       [
         'major: undecided histories (the check of linearizability gave up on 2, so a wrong answer may have passed)',
         'major: snapshots',
-        'minor: faults (1 fault type)',
+        'minor: faults (no crash)',
       ],
     ],
     [

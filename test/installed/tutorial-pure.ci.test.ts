@@ -46,11 +46,14 @@ test('the tutorial leads from that failure to a project that passes', async () =
   expect(read(join(user.folder, 'scenarios/regressions/two-votes.json'))).toContain('Vote Once');
 });
 
-test("the README's property passes without a warning after the repair", () => {
+test("the README's property passes after the repair, and warns only of the gaps that it has not accepted", () => {
   const [, code] = /```ts\n([^]*?)```/.exec(read('README.md'))!;
   // Vitest has no preset that raises the timeout.
   expect(code).toMatch(/\}, 120_000\);\n$/);
   writeFileSync(join(user.folder, 'raft.test.ts'), withFixedSeed(code!));
   const { status, stdout } = user.run('npm test -- raft.test.ts 2>&1');
-  expect([status, stdout]).toEqual([0, expect.not.stringContaining('RAFT_SIM_')]);
+  expect([status, stdout.match(/RAFT_SIM_\w+|membership changes|replies to clients/g)]).toEqual([
+    0,
+    ['RAFT_SIM_UNTESTED', 'replies to clients', 'replies to clients'],
+  ]);
 });

@@ -1,5 +1,6 @@
 // @isolated: it waits for processes, which would hold up a batch.
 /** A report names the option that leaves out power losses or silent servers if, and only if, its failure needs them. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { expectSafe, simulate } from '../../api/property/index.ts';
@@ -102,7 +103,10 @@ describe('the way out is named', () => {
       'peer.ts': edited('peer.ts', [', restarts: false', '']),
     });
     const raftSim = (words) => runProgramAlone(`${words} --peer peer.ts`.split(' '), { cwd });
-    const found = await raftSim('fuzz --runs 30 --servers 3 --jobs 1 --no-shrink');
+    const found = await raftSim(
+      'fuzz --runs 30 --servers 3 --jobs 1 --no-shrink --reporter console --reporter junit=r.xml',
+    );
+    expect(readFileSync(join(cwd, 'r.xml'), 'utf8')).toContain('This failure needs a power loss');
     const replayed = await raftSim(`replay ${/File +(\S+)/.exec(found.out)[1]}`);
     expect([found, replayed].map(({ code, out }) => [code, named(out)])).toEqual([
       [1, ["files: 'kill'"]],

@@ -50,11 +50,11 @@ test('a nightly campaign remembers a hang until its seed ends, and still runs ne
 
 test('a failure that only its shrunk run shows is seen by --since, its --resume, and --last-failed in a clone', async () => {
   const [team, clone] = [new Team('oldReplyFits'), new Team('oldReplyFits noop')];
-  await team.run('fuzz --since campaigns --seeds 1091.. --max-failures 1');
+  await team.run('fuzz --since campaigns --seeds 1171.. --max-failures 1');
   cpSync(join(team.cwd, 'campaigns'), join(clone.cwd, 'failures'), { recursive: true });
   team.edit('oldReplyFits noop');
   const night = 'fuzz --since campaigns --time 100ms --no-shrink';
-  const unfixed = ending(1, 'adaptive-5:1091 in an earlier campaign');
+  const unfixed = ending(1, 'adaptive-5:1171 in an earlier campaign');
   expect(await team.run(night)).toMatchObject(unfixed);
   reopen(team, ({ done }) => done.failures.length === 0);
   expect(await team.run('fuzz --resume --failures campaigns --no-shrink')).toMatchObject(unfixed);
@@ -62,7 +62,7 @@ test('a failure that only its shrunk run shows is seen by --since, its --resume,
   expect(await team.run('merge out --no-shrink --reporter junit')).toMatchObject(unfixed);
   for (const name of readdirSync(join(team.cwd, 'out')))
     if (name.endsWith('.json')) rmSync(join(team.cwd, 'out', name));
-  const carried = ending(1, 'adaptive-5:1091 of an earlier campaign still violates');
+  const carried = ending(1, 'adaptive-5:1171 of an earlier campaign still violates');
   reopen(team, () => true, 'out');
   expect(await team.run('fuzz --resume --failures out --reporter junit')).toMatchObject(carried);
   team.edit('noop');

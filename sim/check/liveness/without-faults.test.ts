@@ -88,11 +88,11 @@ const LAPSES: readonly (readonly [code: string, mistake: string, peer: Peer])[] 
   ],
   [
     'not-replicated',
-    'sends a new entry to only one follower',
-    altered((all, { type }, { leader }) =>
-      all.filter(
-        (each) => type !== 'propose' || each.type !== 'send' || each.to !== (leader % 3) + 1,
-      ),
+    'leaves its first append to a heartbeat',
+    altered((all, input) =>
+      input.type === 'message' && input.message.type === 'RequestVoteReply'
+        ? all.filter((each) => !sends(each, 'AppendEntries'))
+        : all,
     ),
   ],
   ['stepped-down', 'counts a new voter as inactive', fixing(PROMPT, { checkQuorum: true })],
