@@ -45,7 +45,7 @@ function lineOf(file: string, comment: string): number {
 useEmptyCache();
 
 test.each([
-  [{ tick: 4 }, /options.*"tick"/],
+  [{ tick: 4 }, /unknown option "tick"/],
   [{ ticks: 0 }, /ticks/],
   [{ kinds: {} }, /the number of kinds/],
   [{ inputs: 'read' }, /inputs/],
