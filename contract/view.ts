@@ -80,6 +80,8 @@ export interface PeerView {
    * @internal
    */
   readonly lag?: 'possible' | 'seen' | 'guessed' | undefined;
+  /** @internal The latest calls of `apply` with an index, by a class whose log is inferred. */
+  readonly applies?: readonly ApplyCall[] | undefined;
   /** @internal For diagnostics, the index of the snapshot that a hosted server has stored, if `log` hides that. */
   readonly storedSnapshot?: number | undefined;
   /**
@@ -98,4 +100,13 @@ export interface PeerView {
       }
     | null
     | undefined;
+}
+
+/** A call of `apply`, as the class has made it. @internal */
+export interface ApplyCall {
+  readonly index: number;
+  /** It is undefined unless the class has passed a client's command. */
+  readonly command: number | undefined;
+  /** The index of the call before, or 0 at the start. It is unknown after `restore`, or a call without an index. */
+  readonly previous: number | undefined;
 }

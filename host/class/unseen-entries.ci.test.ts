@@ -48,6 +48,16 @@ test('followers may acknowledge entries that their leader has only queued', asyn
   expect(result).toMatchObject({ verdict: 'pass', committed: 4 });
 });
 
+test('a leader may send its entries at once, and write them at its next heartbeat', async () => {
+  const result = await play({ queue: 'batch', flushesAtHeartbeat: true }, false, (cluster) => {
+    cluster.elect(1);
+    for (const command of [1, 2, 3]) cluster.propose(1, command);
+    cluster.settle();
+    cluster.heartbeat(1, 2);
+  });
+  expect(result).toMatchObject({ verdict: 'pass', committed: 4 });
+});
+
 test.each([
   ['none', 'violation'],
   ['chain', 'limit'],

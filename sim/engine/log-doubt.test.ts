@@ -3,7 +3,15 @@ import { invariantOf } from '../check/invariants/index.ts';
 import { doubtAfter, isInDoubt, NO_DOUBT, whyWithheld } from './log-doubt.ts';
 
 const entry = { index: 2, term: 1, command: 'c1.1' };
-const FACTS = { entry, index: 2, matchIndex: 2, follower: 2, term: 1, write: { request: 'c1.1' } };
+const FACTS = {
+  entry,
+  snapshot: entry,
+  index: 2,
+  matchIndex: 2,
+  follower: 2,
+  term: 1,
+  write: { request: 'c1.1' },
+};
 
 /** Whether a violation by n1 is withheld, if n1 and n2 show `lags` now and some server has shown `earlier`. */
 function isWithheld(property, code, earlier, lags, adapterTraits = {}) {
@@ -20,6 +28,7 @@ test.each([
   ['Vote Once', 'second-vote', false, false],
   ['Effect Ordering', 'unsaved-entries', false, false],
   ['Log Matching', 'written-otherwise-before', false, false],
+  ['Log Matching', 'kept-behind-snapshot', false, true],
   ['Acknowledged Means Committed', 'early', false, true],
   ['Match Truth', 'match-not-held', true, true],
   ['Monotone Match', 'match-index-fell', true, true],

@@ -57,6 +57,8 @@ function basisOf({ peer }: InvariantContext, violation: Violation): 'facts' | 'h
   const check = invariantOf(violation);
   if (check === undefined) return 'facts';
   if (observes(check, 'service')) return peer?.adapterTraits?.ownStore ? 'facts' : 'history';
+  // A store reports its states itself, each with its index.
+  if (observes(check, 'applied states') && peer?.adapterTraits?.ownStore) return 'facts';
   const { entries, configuration, matchOf, request, also } =
     check.breaches[code]?.subject?.(facts) ?? {};
   if (kind === 'end-to-end' && request !== undefined) return 'history';

@@ -29,10 +29,16 @@ const CHOICES = {
 /**
  * `bug` names one of the mistakes that raft.js can plant. With `showsCut`, a class that cuts its log first also
  * shows the new snapshot before it has the data. `onlyCompacts` is the only server that takes snapshots.
+ * With `flushesAtHeartbeat`, a leader's batch of writes waits for its next heartbeat.
  */
 export type Choices = {
   readonly [Name in keyof typeof CHOICES]: (typeof CHOICES)[Name][number];
-} & { readonly bug?: string; readonly showsCut?: boolean; readonly onlyCompacts?: number };
+} & {
+  readonly bug?: string;
+  readonly showsCut?: boolean;
+  readonly onlyCompacts?: number;
+  readonly flushesAtHeartbeat?: boolean;
+};
 
 export const PLAIN = Object.fromEntries(
   Object.entries(CHOICES).map(([name, [first]]) => [name, first]),

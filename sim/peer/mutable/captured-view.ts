@@ -26,7 +26,7 @@ export function captureView(
   state?: unknown,
 ): CapturedView {
   const { role, term, votedFor, leader, commitIndex, lastApplied } = view;
-  const { preCandidate, tickLease, finding, storedSnapshot, lag } = view;
+  const { preCandidate, tickLease, finding, storedSnapshot, lag, applies } = view;
   const log = CapturedLog.of(view.log, last === null ? null : last.log, last?.commitIndex);
   const progress = captureProgress(view.progress, last === null ? null : last.progress);
   const configuration = captureConfiguration(view.configuration, last?.configuration);
@@ -46,6 +46,7 @@ export function captureView(
     last.finding === finding &&
     last.storedSnapshot === storedSnapshot &&
     last.lag === lag &&
+    last.applies === applies &&
     last.state === state;
   if (isLast) return last;
   // Literals, because V8 is many times slower to extend an object that was made by spreading.
@@ -54,7 +55,8 @@ export function captureView(
     tickLease !== undefined ||
     state !== undefined ||
     finding !== undefined ||
-    lag !== undefined
+    lag !== undefined ||
+    applies !== undefined
   ) {
     return {
       role,
@@ -72,6 +74,7 @@ export function captureView(
       finding,
       storedSnapshot,
       lag,
+      applies,
     };
   }
   return configuration === undefined
