@@ -15,10 +15,11 @@ import {
   rewinding,
 } from './mistakes.ts';
 
-/** These mistakes need many runs, so their first failing seed is tried before the others. */
+/** These mistakes need many runs, so a failing seed is tried before the others. */
 const KNOWN_SEEDS = {
   'Acknowledges an entry that was replaced meanwhile': 27,
   'Appends after it was deposed': 27,
+  'Counts a vote of an earlier term': 10,
   'Counts the entries of a later write': 43,
   'Passes on an outdated snapshot': 30,
   'Takes back an entry whose message failed': 49,

@@ -59,7 +59,7 @@ $&`,
   writeFileSync(join(cwd, 'wal.ts'), text);
   const out = await fuzz('wal-peer.ts', 1);
   expect(out).toMatch(
-    /^ {2}Files {6}it takes a power loss, not only a kill\n\nHistory of the disk/m,
+    /^ {2}Files {6}it takes a power loss, not only a kill\n {2}Note {7}This failure needs a power loss.*\n.*\n\nHistory of the disk/m,
   );
   expect(out).toMatch(/writes raft\.wal \(later partly lost.*\s+append wal\.ts:\d+/);
   expect(out).toMatch(/ {2}renames raft\.wal to broken; fails to start\s+giveUp wal\.ts:\d+/);

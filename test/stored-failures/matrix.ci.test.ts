@@ -47,7 +47,7 @@ async function outcomesOf(source, switches) {
   );
   const [shrunk, original] = readFailure(path, null);
   const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  const run = new RunSource(given, scenario, options).retryStored(0, 'none');
+  const run = new RunSource('runs', given, options).retryStored(0, 'none');
   const property = outcome(
     run !== null,
     warn.mock.calls.some(([it]) => String(it).includes(path)),
