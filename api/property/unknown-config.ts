@@ -28,7 +28,7 @@ export function requireKnownConfig(tested: object, options: ScenarioOptions): vo
 
 /** Whether the default export of a module is a result of `defineConfig`, directly or through a variable. */
 function exportsDefined(source: string): boolean {
-  const name = /^export default (\w+)/m.exec(source)?.[1];
+  const name = /(?:^|;)\s*export\s+default\s+(\w+)/m.exec(source)?.[1];
   if (name === undefined) return false;
   return (
     name === 'defineConfig' || new RegExp(`\\b${name}\\b[^=\\n]*=\\s*defineConfig\\(`).test(source)
