@@ -150,6 +150,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       finding: null,
       hiddenCommit: null,
       lag: null,
+      applies: null,
       storedSnapshot: null,
     },
   ],
