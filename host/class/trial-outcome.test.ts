@@ -69,7 +69,7 @@ describe('numbers in strings', () => {
   test('are read like numbers', async () => {
     const [plain, encoded] = [await host(), await encoding('')];
     expect(encoded.adapterTraits.notes).toEqual(plain.adapterTraits.notes);
-    expect(encoded.adapterTraits.caveats).toEqual([]);
+    expect(encoded.adapterTraits.caveats).toEqual(plain.adapterTraits.caveats);
     const { peer, schedule } = drawSeed(encoded, 1);
     const sent = [];
     const claims = (message) => (sent.push(message), message.claims);
@@ -80,8 +80,13 @@ describe('numbers in strings', () => {
   test('that cannot be read rename no message, and are not tested', async () => {
     const { kinds, adapterTraits } = await encoding('#');
     expect(kinds).toMatchObject({ RequestVote: 'vote request', PreVote: null });
-    expect(adapterTraits.caveats.at(-1).why).toContain(
-      'RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply',
+    expect(adapterTraits.caveats).toContainEqual(
+      expect.objectContaining({
+        names: ['claims'],
+        why: expect.stringContaining(
+          'RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply',
+        ),
+      }),
     );
   });
 });
