@@ -46,7 +46,7 @@ export function captureView(
     last.finding === finding &&
     last.storedSnapshot === storedSnapshot &&
     last.lag === lag &&
-    last.applies === applies &&
+    sameApplies(last.applies, applies) &&
     last.state === state;
   if (isLast) return last;
   // Literals, because V8 is many times slower to extend an object that was made by spreading.
@@ -80,6 +80,11 @@ export function captureView(
   return configuration === undefined
     ? { role, term, votedFor, leader, commitIndex, lastApplied, log, progress }
     : { role, term, votedFor, leader, commitIndex, lastApplied, log, progress, configuration };
+}
+
+/** A rebuilt state has made the same calls, but lists them in new objects. */
+function sameApplies(a: PeerView['applies'], b: PeerView['applies']): boolean {
+  return a === b || JSON.stringify(a) === JSON.stringify(b);
 }
 
 function captureProgress(
