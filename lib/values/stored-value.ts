@@ -1,0 +1,179 @@
+/**
+ * The encoding of a user's values in schedules and traces. A value that JSON holds exactly is stored as it is.
+ * Any other becomes `{ "$devalue": TEXT }`. The library devalue writes that text, and as a string it is within
+ * a file's limits on names, fields and depth.
+ *
+ * A file holds no code, so an instance of a class is stored as a plain object with its fields, and functions
+ * and symbols are left out. The field `inexact` then names the first such part.
+ */
+import { parse, stringify, type ParseOptions, type StringifyOptions } from 'devalue';
+import { describeValue, RaftSimError } from '../errors.ts';
+import { classesOf, classNameOf, whileReading } from './instances.ts';
+import { isReadAsJson } from './value-text.ts';
+import { bytesOf, isCode, isObject, kindOf, partsOf, pathTo, tagOf } from './values.ts';
+
+/** JSON that {@link loadValue} turns into a value. */
+export type StoredValue = null | boolean | number | string | object;
+
+interface Encoded {
+  readonly $devalue: string;
+  readonly inexact?: string;
+}
+
+/** These limits leave room for the file around the value. */
+const MAX_JSON_DEPTH = 16;
+const MAX_JSON_FIELDS = 1_000;
+const RESERVED_NAMES = new Set(['$devalue', '__proto__', 'constructor', 'prototype']);
+
+/** Encodes any value, and never throws. The result may be `value` itself, so neither may be changed. */
+export function storeValue(value: unknown): StoredValue {
+  let inexact: string | undefined;
+  const note = (found: string, path: string): void => {
+    inexact ??= path === '' ? found : `${found} at ${path.replace(/^\./, '')}`;
+  };
+  try {
+    return whileReading(() => {
+      if (isJson(value, 0)) return value as StoredValue;
+      const text = stringify(dataOf(value, note), REDUCERS, WRITING);
+      return { $devalue: text, ...(inexact && { inexact }) };
+    });
+  } catch {
+    return { $devalue: stringify(undefined), inexact: 'a value that is too deep or unreadable' };
+  }
+}
+
+/**
+ * Decodes the result of {@link storeValue}, and may return `stored` itself. Where there is no Buffer, as in a
+ * browser, a Uint8Array takes its place.
+ *
+ * @throws RaftSimError E_SCHEMA if the encoding is corrupt. It names the file `source` and the `path` in it.
+ */
+export function loadValue(stored: StoredValue, source = 'a stored value', path = ''): unknown {
+  if (!isEncoded(stored)) return stored;
+  try {
+    if (typeof stored.$devalue !== 'string') throw new Error('the encoding is not a string');
+    return parse(stored.$devalue, REVIVERS, READING);
+  } catch (cause) {
+    const found = describeValue(stored.$devalue);
+    const expected = 'a value as raft-sim encodes it';
+    throw new RaftSimError('E_SCHEMA', { source, path, found, expected, cause });
+  }
+}
+
+/** Names the first part that was not stored exactly, such as `an instance of Money at amounts[0]`, or is null. */
+export function inexactPartOf(stored: StoredValue): string | null {
+  return isEncoded(stored) && typeof stored.inexact === 'string' ? stored.inexact : null;
+}
+
+function isEncoded(stored: StoredValue): stored is Encoded {
+  return isObject(stored) && Object.hasOwn(stored, '$devalue');
+}
+
+function isJson(value: unknown, depth: number): boolean {
+  if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
+  if (!isObject(value)) return value === null || ['string', 'boolean'].includes(typeof value);
+  if (depth === MAX_JSON_DEPTH || classesOf(value).length > 0 || hasOtherFields(value))
+    return false;
+  if (Array.isArray(value)) return Array.from(value).every((item) => isJson(item, depth + 1));
+  if (kindOf(value) !== 'record' || Object.getPrototypeOf(value) === null) return false;
+  const fields = Object.entries(value);
+  return (
+    fields.length <= MAX_JSON_FIELDS &&
+    fields.every(([name, child]) => !RESERVED_NAMES.has(name) && isJson(child, depth + 1))
+  );
+}
+
+/** Whether an object has fields that are not stored: hidden ones of a record, or named ones of a built-in. */
+function hasOtherFields(value: object): boolean {
+  if (ArrayBuffer.isView(value)) return false;
+  const names = Object.keys(value);
+  if (Array.isArray(value)) return !/^\d+$/.test(names.at(-1) ?? '0');
+  return names.length !== (kindOf(value) === 'record' ? Reflect.ownKeys(value).length : 0);
+}
+
+/** Copies what devalue can write of a value, and passes every other part to `note`. */
+function dataOf(root: unknown, note: (found: string, path: string) => void): unknown {
+  const copies = new Map<object, unknown>();
+
+  function copy(value: unknown, path: string): unknown {
+    if (isCode(value)) return note(`a ${typeof value}`, path);
+    if (!isObject(value)) return value;
+    if (copies.has(value)) return copies.get(value);
+    const kind = kindOf(value);
+    const tag = tagOf(value);
+    if (classesOf(value, kind).length > 0 || tag === 'Error')
+      note(`an instance of ${classNameOf(value) || 'a class'}`, path);
+    else if (hasOtherFields(value)) note('an object with hidden or extra fields', path);
+    if (kind === 'bytes' || tag === 'Date' || tag === 'RegExp') return value;
+    if (isReadAsJson(value, kind)) {
+      note('an object with `toJSON`', path);
+      return copy((value as Date).toJSON(), path);
+    }
+    const start = <T>(empty: T): T => {
+      copies.set(value, empty);
+      return empty;
+    };
+    if (kind === 'list') {
+      const list = start<unknown[]>([]);
+      list.length = (value as unknown[]).length;
+      (value as unknown[]).forEach((item, i) => (list[i] = copy(item, pathTo(path, i))));
+      return list;
+    }
+    if (kind === 'Set') {
+      const set = start(new Set());
+      for (const item of value as Set<unknown>) set.add(copy(item, pathTo(path, set.size)));
+      return set;
+    }
+    if (kind === 'Map') {
+      const map = start(new Map());
+      for (const [key, item] of value as Map<unknown, unknown>)
+        map.set(copy(key, pathTo(path, key)), copy(item, pathTo(path, key)));
+      return map;
+    }
+    const record = start(Object.getPrototypeOf(value) === null ? Object.create(null) : {});
+    for (const [name, child] of partsOf(value, kind) as [string, unknown][]) {
+      const item = copy(child, pathTo(path, name));
+      if (!isCode(child)) record[PROTO_NAME.test(name) ? `_${name}` : name] = item;
+    }
+    return record;
+  }
+
+  return copy(root, '');
+}
+
+/** devalue refuses the name `__proto__`, so it and its longer forms are stored with one more underscore. */
+const PROTO_NAME = /^_*__proto__$/;
+
+const REDUCERS = {
+  Buffer: (value: unknown) =>
+    ArrayBuffer.isView(value) && classNameOf(value) === 'Buffer' && bytesOf(value).slice().buffer,
+};
+
+declare const Buffer: { from(bytes: ArrayBuffer): Uint8Array } | undefined;
+
+const REVIVERS = {
+  Buffer(bytes: ArrayBuffer): Uint8Array {
+    if (tagOf(bytes) !== 'ArrayBuffer') throw new Error('a Buffer has no bytes');
+    return typeof Buffer === 'undefined' ? new Uint8Array(bytes) : Buffer.from(bytes);
+  },
+};
+
+const WRITING: StringifyOptions = {
+  operations: {
+    /** A view is stored without the rest of its buffer. */
+    viewInfo(view: ArrayBufferView) {
+      const { buffer, byteLength } = bytesOf(view).slice();
+      return { buffer, byteOffset: 0, byteLength, bufferByteLength: byteLength };
+    },
+  },
+};
+
+const READING: ParseOptions = {
+  operations: {
+    set(target: object, key: string | number, value: unknown) {
+      const name = typeof key === 'string' && PROTO_NAME.test(key) ? key.slice(1) : key;
+      const field = { value, writable: true, enumerable: true, configurable: true };
+      Object.defineProperty(target, name, field);
+    },
+  },
+};
