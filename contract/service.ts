@@ -7,10 +7,7 @@ export interface ClientTurn<M = unknown> {
   readonly client: number;
   /** The number of the operation within this client, from 1. */
   readonly sequence: number;
-  /**
-   * 32 random bits, which are the same on every call for this operation. The number may be negative,
-   * unless the service has `remember` or `nextStates`, so write `(word >>> 0) % 3` for a remainder.
-   */
+  /** 32 random bits, as an integer from 0 to 2^32 - 1. It depends on the seed, and is the same on every call for this operation. */
   readonly word: number;
   /** Whether the operation must be read-only. */
   readonly reads: boolean;

@@ -5,18 +5,26 @@
 import { setImmediate as breathe } from 'node:timers/promises';
 import { RaftSimError, type ErrorCode, type ErrorDetails } from '../../lib/errors.ts';
 import { describeThrown, thrownAt } from '../../sim/peer/thrown.ts';
+import { buffersIn, restoreBuffers } from './buffers.ts';
 
 export type Delivery<R> =
-  | { readonly result: R }
+  | { readonly result: R; readonly buffers: readonly Uint8Array[] }
   | { readonly code: ErrorCode; readonly details: ErrorDetails };
 
-/** In a worker: calls `work` and packs its result or RaftSimError. Rejects with any other error. */
-export async function deliver<R>(work: () => Promise<R> | R): Promise<Delivery<R>> {
+/**
+ * In a worker: calls `work` and packs its result or RaftSimError. Rejects with any other error. `buffers` are
+ * those that have arrived with the task.
+ */
+export async function deliver<R>(
+  work: () => Promise<R> | R,
+  buffers: readonly Uint8Array[] = [],
+): Promise<Delivery<R>> {
+  restoreBuffers(buffers);
   try {
     const result = await work();
     // Yield once, so that an unhandled rejection from the peer surfaces before the result counts.
     await breathe();
-    return { result };
+    return { result, buffers: buffers.length === 0 ? [] : buffersIn({ result }) };
   } catch (error) {
     if (!(error instanceof RaftSimError)) throw error;
     const { code, source, path, found, expected, message, hint } = error;
@@ -26,8 +34,9 @@ export async function deliver<R>(work: () => Promise<R> | R): Promise<Delivery<R
 
 /** In the main thread: returns the delivered result, or throws the delivered error. */
 export function unpack<R>(delivery: Delivery<R>): R {
-  if ('result' in delivery) return delivery.result;
-  throw new RaftSimError(delivery.code, delivery.details);
+  if (!('result' in delivery)) throw new RaftSimError(delivery.code, delivery.details);
+  restoreBuffers(delivery.buffers);
+  return delivery.result;
 }
 
 /**

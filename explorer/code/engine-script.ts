@@ -6,6 +6,7 @@ import { loadedGuests, standIns } from '../../host/realm/loaded-guests.ts';
 import { READ_GLOBALS, type GuestScripts } from '../../host/realm/realm.ts';
 import { loadedModules } from '../../host/wasm/loaded-modules.ts';
 import type { Recording } from '../../record/recording.ts';
+import { storeValue } from '../../lib/values/stored-value.ts';
 import type { EngineInput } from '../data/protocol.ts';
 import { bundleEngine, type Sources } from './bundle-engine.ts';
 
@@ -45,7 +46,7 @@ export async function engineScript<S, M extends PeerMessage>(
   );
   // A local file cannot start a module worker, and a classic script can await only in a function.
   const script = `const RAFT_SIM_GUESTS = new Map([${guests.join(', ')}]);
-const RAFT_SIM_INPUT = ${literal(input)};
+const RAFT_SIM_INPUT = ${literal(storeValue(input))};
 const RAFT_SIM_MODULES = ${literal(Object.fromEntries(modules))};
 (async () => {
 'use strict';

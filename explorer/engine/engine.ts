@@ -5,6 +5,7 @@ import { expectationOf, recordRun } from '../../project/files/checkpointed-run.t
 import { align, twinOf, type Alignment } from '../../record/align.ts';
 import { describeConsequences } from '../../record/format/events.ts';
 import type { Recording } from '../../record/recording.ts';
+import { withOperations } from '../../sim/schedule/operation.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { counterexampleLines } from '../counterexample.ts';
 import {
@@ -71,8 +72,10 @@ export class Engine implements EngineApi {
   save(line: number): ReturnType<EngineApi['save']> {
     const { engine, peer } = this.input;
     const { schedule } = this.at(line, 0).recording;
-    const expect = expectationOf(recordRun(this.peer, schedule));
-    const text = printScheduleFile({ engine, peer, schedule, expect });
+    const run = recordRun(this.peer, schedule);
+    const expect = expectationOf(run);
+    const whole = withOperations(schedule, run.operations);
+    const text = printScheduleFile({ engine, peer, schedule: whole, expect });
     return { name: BRANCH_FILE.replace('{hash}', expect.hash), text };
   }
 

@@ -3,6 +3,7 @@ import { toProject, type Config } from '../../project/config/config.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
+import { loadValue, type StoredValue } from '../../lib/values/stored-value.ts';
 import type { EngineInput, EngineResponse, EngineRequest } from '../data/protocol.ts';
 import { Engine } from './engine.ts';
 import { useProject } from '../../scenarios/project.ts';
@@ -16,10 +17,11 @@ declare function addEventListener(
 
 /** Sets up the same project as the command line, then serves requests. */
 export function serve(
-  input: EngineInput,
+  stored: StoredValue,
   config: Config = {},
   peer = config.peer as Peer | undefined,
 ): void {
+  const input = loadValue(stored) as EngineInput;
   useProject(toProject(config, peer));
   // A hand-built schedule may have any name. The page verifies that the peer repeats the run.
   const engine = new Engine(scenarioNamed(input.schedule.scenario)?.peer ?? peerUnderTest(), input);

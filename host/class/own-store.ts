@@ -3,6 +3,7 @@ import type { Command, Hidden, Service, StoreCall } from '../../contract/index.t
 import { argumentsOf } from '../../lib/arguments.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { store, type RegisterInput, type Store } from '../../linearizability/model/register.ts';
+import { markBuiltIn } from '../../sim/peer/key-value.ts';
 
 /** What `execute` receives by default, and what it must answer. Every written value is unique. */
 export type StoreOperation =
@@ -86,7 +87,7 @@ export function ownStore(options?: OwnStoreOptions): Service<Store, RegisterInpu
 export function ownStore(options: OwnStoreOptions<Write>): Service<Store, Input>;
 export function ownStore(options: OwnStoreOptions<Write> = {}): Service<Store, Input> {
   const { writes, sessions } = checked(options);
-  return {
+  const service: Service<Store, Input> = {
     ...(writes.includes('delete') ? storeWithDelete : (store as Service<Store, Input>)),
     sessions,
     request({ client, sequence, word, reads, retries = 0 }) {
@@ -111,6 +112,7 @@ export function ownStore(options: OwnStoreOptions<Write> = {}): Service<Store, I
       );
     },
   };
+  return markBuiltIn(service);
 }
 
 function checked(options: OwnStoreOptions<Write>): {

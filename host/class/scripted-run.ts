@@ -1,6 +1,6 @@
 /** A run without delays in which a script sends the requests of clients, and restarts servers. */
 import type { Effect, PeerId, PeerView } from '../../contract/index.ts';
-import { serviceInput } from '../../sim/clients/replicated.ts';
+import { serviceInput } from '../../sim/clients/operations.ts';
 import { commandOf, requestOf } from '../../sim/node/clients.ts';
 import { FileServer } from './file-server.ts';
 import { LearningRun } from './learning-run.ts';

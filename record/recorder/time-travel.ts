@@ -36,6 +36,11 @@ export class TimeTravel<S, M extends PeerMessage> {
     this.checkpoints.push(simulation.save());
   }
 
+  /** The client operations of the whole run, once it has been explored. */
+  get operations(): Simulation['operations'] {
+    return this.simulation.operations;
+  }
+
   /** Runs to the end, saving checkpoints. */
   explore(): void {
     const { simulation } = this;

@@ -21,13 +21,13 @@ export class Outcomes<T> {
     return known.get(key)!;
   }
 
-  /** The user's commands and requests need not be JSON data, so they are compared by reference. */
+  /** The user's commands and requests need not be JSON data, and stored operations may be many, so they are compared by reference. */
   private keyOf(candidate: unknown): string {
     const { valueIds } = this;
     return JSON.stringify(
       candidate,
       function (this: Record<string, unknown>, name, value: unknown) {
-        if (name !== 'command' && name !== 'request') return value;
+        if (name !== 'command' && name !== 'request' && name !== 'operations') return value;
         if (!valueIds.has(this[name])) valueIds.set(this[name], valueIds.size);
         return valueIds.get(this[name]);
       },

@@ -25,7 +25,7 @@ function configOf(formatVersion, settings, property = 'Vote Once') {
   return parseScheduleFile(JSON.stringify(file), 'a.json').schedule.config;
 }
 
-const MIGRATED = { ...CALM_CONFIG, fileCrashes: 'unstated' };
+const MIGRATED = { ...CALM_CONFIG, fileCrashes: 'unstated', fixedWords: true };
 
 const RETIRED = [
   { checksVersion: 5 },

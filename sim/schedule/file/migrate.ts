@@ -9,11 +9,25 @@ import { fieldOf, isRecord } from './errors.ts';
 /** The last format of schedules that could choose the engine and the checks of a release. */
 export const LAST_VERSIONED_FORMAT = 13;
 
+/** The last format whose commands are plain JSON, and whose operations do not depend on the seed. */
+export const LAST_PLAIN_FORMAT = 14;
+
 /** The rule that restored false alarms. */
 const RETIRED_RULE = 'Uncorrected Checks';
 
 /** Migrates the JSON of a schedule file before it is validated. */
 export function migrateSchedule(parsed: unknown): unknown {
+  return migrateWords(migrateChecks(parsed));
+}
+
+function migrateWords(parsed: unknown): unknown {
+  const config = fieldOf(parsed, 'config');
+  const isOld = Number(fieldOf(parsed, 'formatVersion')) <= LAST_PLAIN_FORMAT;
+  if (!isOld || !isRecord(parsed) || !isRecord(config)) return parsed;
+  return { ...parsed, config: { ...config, fixedWords: true } };
+}
+
+function migrateChecks(parsed: unknown): unknown {
   const isOld = Number(fieldOf(parsed, 'formatVersion')) <= LAST_VERSIONED_FORMAT;
   if (!isOld || !isRecord(parsed)) return parsed;
   const config = migrateRules(parsed['config']);

@@ -235,7 +235,7 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
     ['the same field twice', text.replace('"seed"', '"seed": "1", "seed"'), 'E_KEY', 'seed'],
     ['another format', withField(['format'], 'other'), 'E_FORMAT', 'format'],
     ['no format', withField(['format'], undefined), 'E_FORMAT', 'format'],
-    ['a newer version', withField(['formatVersion'], 15), 'E_FORMAT_TOO_NEW', 'formatVersion'],
+    ['a newer version', withField(['formatVersion'], 16), 'E_FORMAT_TOO_NEW', 'formatVersion'],
     ['version 0', withField(['formatVersion'], 0), 'E_SCHEMA', 'formatVersion'],
     ['version as text', withField(['formatVersion'], '1'), 'E_SCHEMA', 'formatVersion'],
     ['an unknown field', withField(['sceed'], 1), 'E_SCHEMA', 'sceed'],
@@ -315,7 +315,7 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
     ],
     [
       'rules in a version that does not name any',
-      withField(['config', 'with'], []).replace('"formatVersion":14', '"formatVersion":2'),
+      withField(['config', 'with'], []).replace('"formatVersion":15', '"formatVersion":2'),
       'E_SCHEMA',
       'config.with',
     ],
@@ -545,9 +545,9 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
   });
 
   test('a newer format names both versions', () => {
-    const { hint } = errorOf(withField(['formatVersion'], 15));
-    expect(hint).toContain('version 14;');
-    expect(hint).toContain('version 15');
+    const { hint } = errorOf(withField(['formatVersion'], 16));
+    expect(hint).toContain('version 15;');
+    expect(hint).toContain('version 16');
   });
 
   ciTest('more than a million faults are rejected without being read', () => {

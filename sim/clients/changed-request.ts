@@ -1,0 +1,201 @@
+/**
+ * Decides what becomes of a stored operation that `request` no longer draws from its word. If only the
+ * clients' choice has changed, the stored operation is still right. If its fields or its kind have been
+ * renamed, the service would misread it, which could cause a false alarm or hide the bug.
+ *
+ * The evidence is a sample of today's operations, and how the model treats the stored one.
+ */
+import type { Service } from '../../contract/index.ts';
+import { readingsOf } from '../../lib/values/hidden-content.ts';
+import {
+  inexactPartOf,
+  loadValue,
+  storeValue,
+  type StoredValue,
+} from '../../lib/values/stored-value.ts';
+import { stateKey } from '../../lib/values/value-text.ts';
+import { isObject, kindOf, partsOf, pathTo, tagOf } from '../../lib/values/values.ts';
+import type { Knowledge } from '../node/callers.ts';
+import { mix32 } from '../random/mix.ts';
+import type { StoredOperation } from '../schedule/operation.ts';
+import { EMPTY_READ } from './replicated.ts';
+
+/** Draws one operation from a word. By default, its client knows what it knew in the run. */
+export type Draw = (word: number, knowledge?: Knowledge) => unknown;
+
+/** The drawn operation is the `same` one, perhaps in a new form; the `stored` one must replace it; or it is an `other`. */
+export type Choice = 'same' | 'stored' | 'other';
+
+/** Draws an operation from `count` fixed words, and leaves out those that give none. */
+export function sampleOf(draw: Draw, count: number): { word: number; input: unknown }[] {
+  // Small words often give the simplest operations, which random ones would miss.
+  const words = Array.from({ length: count }, (_, i) => (i < count / 32 ? i : mix32(0, i) >>> 0));
+  return words.flatMap((word) => {
+    const input = attempt(() => draw(word), EMPTY_READ);
+    return input === EMPTY_READ ? [] : [{ word, input }];
+  });
+}
+
+/** Whether `input` has exactly the stored fields. */
+export function isSameInput(stored: StoredOperation, input: unknown): boolean {
+  const isSame = JSON.stringify(storeValue(input)) === JSON.stringify(stored.input);
+  return isSame && hasGetters(stored, input);
+}
+
+function hasGetters({ getters = [] }: StoredOperation, input: unknown): boolean {
+  return getters.every((each) => readingsOf(input).includes(each));
+}
+
+/** The shrinker runs a file thousands of times, and a choice takes hundreds of draws. */
+const choices = new WeakMap<StoredOperation, { service: Service; choice: Choice }>();
+
+/** `all` are the operations of the schedule, and `draw` repeats the turn on which `stored` was drawn. */
+export function choiceFor(
+  stored: StoredOperation,
+  all: readonly StoredOperation[],
+  service: Service,
+  draw: Draw,
+): Choice {
+  if (choices.get(stored)?.service !== service)
+    choices.set(stored, {
+      service,
+      choice: attempt(() => choose(stored, all, service, draw), 'other'),
+    });
+  return choices.get(stored)!.choice;
+}
+
+const SAMPLES = 256;
+
+function choose(
+  stored: StoredOperation,
+  all: readonly StoredOperation[],
+  service: Service,
+  draw: Draw,
+): Choice {
+  const drawn = draw(stored.word);
+  if (isSameInput(stored, drawn)) return 'same';
+  const input = loadValue(stored.input!);
+  const [then, now] = [leavesOf(input), leavesOf(drawn)];
+  const sample = sampleOf(draw, SAMPLES).map((each) => leavesOf(each.input));
+  const unseen = then.filter(
+    (leaf) => typeof leaf.value === 'string' && !sample.some((each) => has(each, leaf)),
+  );
+  const uses = unseen.map((leaf) => useOf(leaf, input, sample, service));
+  const retired = unseen.filter((_, i) => uses[i] === 'retired');
+  const isUsable = inexactPartOf(stored.input!) === null && retired.length === 0;
+  if (isUsable && hasTodaysFields(then, sample)) return 'stored';
+  // The new name of a kind occurs in no stored operation.
+  const isRenamed = (leaf: Leaf): boolean => {
+    const name = retired.includes(leaf) && now.find(({ path }) => path === leaf.path);
+    return !!name && !all.some((each) => has(leavesOf(loadValue(each.input ?? null)), name));
+  };
+  const kept = then.filter((leaf) => !isRenamed(leaf));
+  if (hasGetters(stored, drawn) && isWithin(kept, now)) return 'same';
+  // A kind that clients no longer send has fields of its own, and a field that is gone does no harm.
+  const isHarmless = uses.includes('kind') || now.every((leaf) => has(then, leaf));
+  return isUsable && isHarmless ? 'stored' : 'other';
+}
+
+/** A part of an operation. `field` is its type and its path, without the indices of lists. */
+interface Leaf {
+  readonly path: string;
+  readonly field: string;
+  readonly value: unknown;
+}
+
+function leavesOf(root: unknown): Leaf[] {
+  const leaves: Leaf[] = [];
+  const add = (path: string, type: string, value?: unknown): void =>
+    void leaves.push({ path, field: `${type} ${path.replaceAll(/\[\d+\]/g, '[]')}`, value });
+  const visit = (value: unknown, path: string): void => {
+    if (!isObject(value)) return add(path, tagOf(value), value);
+    const kind = kindOf(value);
+    if (kind === 'bytes' || kind === 'instance') return add(path, tagOf(value), stateKey(value));
+    const parts = kind === 'record' ? partsOf(value) : [...[...(value as unknown[])].entries()];
+    if (kind !== 'record') add(path, kind, parts.length);
+    for (const [key, child] of parts) visit(child, pathTo(path, key));
+  };
+  const stored = storeValue(root);
+  // No stored operation has the methods of a class, so they count as a field that it lacks.
+  if (inexactPartOf(stored) !== null) add('#methods', 'class');
+  visit(loadValue(stored), '');
+  return leaves;
+}
+
+function has(leaves: readonly Leaf[], { field, value }: Leaf): boolean {
+  return leaves.some((each) => each.field === field && Object.is(each.value, value));
+}
+
+/** Whether each of `part` is in `whole`, at its own path or else at a new one. A number may have become a bigint. */
+function isWithin(part: readonly Leaf[], whole: readonly Leaf[]): boolean {
+  const added = whole.filter(({ path }) => !part.some((each) => each.path === path));
+  return part.every(({ path, value }) => {
+    const isEqual = (each: Leaf): boolean => String(each.value) === String(value);
+    const inPlace = whole.find((each) => each.path === path);
+    if (inPlace !== undefined) return isEqual(inPlace);
+    const at = added.findIndex(isEqual);
+    return at >= 0 && added.splice(at, 1).length > 0;
+  });
+}
+
+/** A value that fewer operations of the sample share may be data, and not the kind of an operation. */
+const MIN_OF_A_KIND = 8;
+
+/** Whether an operation has only fields that today's have, and each that all of today's of its kind have. */
+function hasTodaysFields(leaves: readonly Leaf[], sample: readonly Leaf[][]): boolean {
+  const hasField = (each: readonly Leaf[], { field }: Leaf): boolean =>
+    each.some((leaf) => leaf.field === field);
+  const kinds = leaves
+    .map((leaf) => sample.filter((each) => has(each, leaf)))
+    .filter(({ length }) => length >= MIN_OF_A_KIND);
+  const isComplete = (kind: readonly Leaf[][]): boolean =>
+    kind[0]!.every((leaf) => hasField(leaves, leaf) || !kind.every((each) => hasField(each, leaf)));
+  return (
+    leaves.every((leaf) => sample.some((each) => hasField(each, leaf))) &&
+    [sample, ...kinds].every(isComplete)
+  );
+}
+
+const NONSENSE = 'no such name';
+/** A field with more strings than this does not hold the kind of an operation. */
+const MAX_KINDS = 16;
+
+/**
+ * Classifies a string that clients no longer send, by putting others in its place. It is `retired` if the model
+ * treats it like nonsense, but not today's strings. It is a `kind` if the model knows it, and today's are few.
+ */
+function useOf(
+  { field, value }: Leaf,
+  input: unknown,
+  sample: readonly Leaf[][],
+  service: Service,
+): 'kind' | 'retired' | 'data' {
+  const outcomeWith = (name: string): string => {
+    const renamed: StoredValue = JSON.parse(JSON.stringify(storeValue(input)), (key, each) => {
+      if (key !== '$devalue') return each === value ? name : each;
+      return (each as string).replaceAll(JSON.stringify(value), () => JSON.stringify(name));
+    });
+    return attempt(() => stateKey(firstStep(service, loadValue(renamed))), 'an error');
+  };
+  const unknown = outcomeWith(NONSENSE);
+  const isKnown = (name: string): boolean =>
+    outcomeWith(name) !== unknown.replaceAll(NONSENSE, () => JSON.stringify(name).slice(1, -1));
+  const leaves = sample.flat().filter((leaf) => leaf.field === field);
+  const todays = [...new Set(leaves.map((leaf) => leaf.value as string))];
+  if (isKnown(value as string)) return todays.length <= MAX_KINDS ? 'kind' : 'data';
+  return todays.slice(0, MAX_KINDS).some(isKnown) ? 'retired' : 'data';
+}
+
+function firstStep(service: Service, input: unknown): unknown {
+  const times = { calledMs: -Infinity, answeredMs: Infinity };
+  const { initial } = service;
+  return service.nextStates?.(initial, input, undefined, times) ?? service.apply(initial, input);
+}
+
+function attempt<T>(call: () => T, otherwise: T): T {
+  try {
+    return call();
+  } catch {
+    return otherwise;
+  }
+}
