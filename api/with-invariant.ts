@@ -17,12 +17,18 @@ export type VisibleState<S> = unknown extends S ? S : object extends S ? ClassSh
 
 type StateOf<P extends AnyPeer> = VisibleState<Parameters<P['view']>[0]>;
 
+type ServiceStateOf<P> = P extends { readonly service: { readonly initial: infer T } }
+  ? T
+  : unknown;
+
 /**
  * Returns `peer` with one more invariant. Every command and function that runs the result checks it in
  * addition to the built-in ones, and shrinks and reports its violations like any other.
  *
  * For a hosted class, the state is the result of its adapter's `show`, with any further members that this
  * returns. Annotate the parameter to type those. They may be live objects, so `remember` must copy them.
+ *
+ * `context.service` has the type of the service's `initial`. Annotate the context if a `replica` has another.
  *
  * Throws RaftSimError E_USAGE if the rule is invalid, its name is taken or the peer is another kind of
  * adapter, and E_SCHEMA for an invalid peer. A run throws E_INVARIANT if `holds` or `remember` throws,
@@ -38,7 +44,8 @@ export function withInvariant<
   P extends AnyPeer,
   Remembered = undefined,
   S extends StateOf<P> = StateOf<P>,
->(peer: P, rule: StateInvariant<S, Remembered>): P {
+  Replica = ServiceStateOf<P>,
+>(peer: P, rule: StateInvariant<S, Remembered, Replica>): P {
   const source = 'withInvariant';
   const { ownInvariants = [], adapterTraits } = checkPeer(peer, source, 'peer') as Peer & Checked;
   const check = argumentsOf(source).object('rule', rule).text('name', rule.name);

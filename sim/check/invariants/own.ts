@@ -3,12 +3,12 @@ import type { PeerId } from '../../../contract/index.ts';
 import { describeValue } from '../../../lib/errors.ts';
 import { partText } from '../../node/values.ts';
 import { peerName } from '../explain.ts';
-import { breach } from '../finding.ts';
+import { breach, type Finding } from '../finding.ts';
 import { NOT_DUE, type Invariant, type InvariantContext } from '../invariant.ts';
 import { Memory } from '../memory.ts';
 
 /** A rule about the states of a peer's servers. `withInvariant` attaches it to the peer. */
-export interface StateInvariant<S, Remembered = undefined> {
+export interface StateInvariant<S, Remembered = undefined, Replica = unknown> {
   /** Reports use the name, and `without` accepts it. It must differ from those of other checks. */
   readonly name: string;
   /** What must hold, in one sentence. Reports print it. */
@@ -17,18 +17,25 @@ export interface StateInvariant<S, Remembered = undefined> {
    * Returns whether the rule holds now that `context.server` has `state`. It is called after each start
    * and each step of a server, and must change nothing.
    */
-  readonly holds: (state: S, context: StateContext<S, Remembered>) => boolean;
+  readonly holds: (state: S, context: StateContext<S, Remembered, Replica>) => boolean;
   /** What the rule knows when a run begins. The memory belongs to the run, so it outlives crashes. */
   readonly memory?: Remembered;
   /** Returns the next memory, after `holds` has returned true. It must not change the given one. */
-  readonly remember?: ((state: S, context: StateContext<S, Remembered>) => Remembered) | undefined;
+  readonly remember?:
+    | ((state: S, context: StateContext<S, Remembered, Replica>) => Remembered)
+    | undefined;
 }
 
-export interface StateContext<S, Remembered = undefined> {
+export interface StateContext<S, Remembered = undefined, Replica = unknown> {
   /** The server that has just started or taken a step. */
   readonly server: PeerId;
   /** The states of all servers that are up, including `server`. */
   readonly states: ReadonlyMap<PeerId, S>;
+  /**
+   * The state of the service on `server`, without the simulator's sessions. A class with its own store
+   * passes it to `runtime.applied`. Whenever there is none, a rule that reads this is skipped.
+   */
+  readonly service: Replica;
   readonly memory: Remembered;
 }
 
@@ -86,33 +93,47 @@ function toInvariant({ rule, source, visible }: OwnInvariant): Invariant {
       }),
     },
     afterEachStep(world, { node }) {
-      const stateOf = (id: PeerId): unknown => visible(world.stateOf!(id));
-      const state = stateOf(node.id);
-      if (state === undefined) return NOT_DUE;
-      const context = new Context(world, node.id, memory.get(world.ledger), stateOf);
-      const holds: unknown = rule.holds(state, context);
-      // A missing `return` or an async function must count as neither answer.
-      if (typeof holds !== 'boolean') throw new TypeError(`holds returned ${describeValue(holds)}`);
-      if (!holds) {
-        // The values are a detail and not facts, because they must not enter the failure's identity.
-        const detail = describeReads(rule, world, context, stateOf);
-        return { code: 'false', facts: { server: node.id }, detail };
+      try {
+        return judge(world, node.id);
+      } catch (error) {
+        if (error === NO_SERVICE_STATE) return NOT_DUE;
+        throw error;
       }
-      if (rule.remember === undefined) return null;
-      const next = rule.remember(state, context);
-      if (next === undefined && rule.memory !== undefined)
-        throw new TypeError('remember returned undefined in place of the next memory');
-      memory.set(world.ledger, next);
-      return null;
     },
   };
+
+  function judge(world: InvariantContext, server: PeerId): Finding | typeof NOT_DUE | null {
+    const stateOf = (id: PeerId): unknown => visible(world.stateOf!(id));
+    const state = stateOf(server);
+    if (state === undefined) return NOT_DUE;
+    const context = new Context(world, server, memory.get(world.ledger), stateOf);
+    const holds: unknown = rule.holds(state, context);
+    // A missing `return` or an async function must count as neither answer.
+    if (typeof holds !== 'boolean') throw new TypeError(`holds returned ${describeValue(holds)}`);
+    if (!holds) {
+      // The values are a detail and not facts, because they must not enter the failure's identity.
+      const detail = describeReads(rule, world, context, stateOf);
+      return { code: 'false', facts: { server }, detail };
+    }
+    if (rule.remember === undefined) return null;
+    const next = rule.remember(state, context);
+    if (next === undefined && rule.memory !== undefined)
+      throw new TypeError('remember returned undefined in place of the next memory');
+    memory.set(world.ledger, next);
+    return null;
+  }
 }
+
+/** This ends a rule that reads a state which the server has not reported. */
+const NO_SERVICE_STATE = new Error('the state of the service is unknown');
 
 type StateOf = (server: PeerId) => unknown;
 
 class Context implements StateContext<unknown, unknown> {
   readonly server: PeerId;
   readonly memory: unknown;
+  /** Whether the rule has read {@link service}. */
+  readsService = false;
   readonly #world: InvariantContext;
   readonly #stateOf: StateOf;
   #states: Map<PeerId, unknown> | undefined;
@@ -122,6 +143,14 @@ class Context implements StateContext<unknown, unknown> {
     this.memory = memory;
     this.#world = world;
     this.#stateOf = stateOf;
+  }
+
+  /** A lazy service computes its state only for a rule that reads it. */
+  get service(): unknown {
+    const state = this.#world.nodes[this.server]!.service?.own;
+    if (state === undefined) throw NO_SERVICE_STATE;
+    this.readsService = true;
+    return state;
   }
 
   /** The map is built on demand, because most rules read only one state. */
@@ -144,9 +173,10 @@ const MAX_VALUE_LENGTH = 60;
 function describeReads(
   rule: StateInvariant<unknown, unknown>,
   world: InvariantContext,
-  { server, memory }: Context,
+  context: Context,
   stateOf: StateOf,
 ): string | undefined {
+  const { server, memory } = context;
   const reads = new Map<string, unknown>();
   const observed: StateOf = (id) => {
     const state = stateOf(id);
@@ -167,6 +197,7 @@ function describeReads(
   } catch {
     // The predicate can tell a proxy from its state. The violation stands without the values.
   }
+  if (context.readsService) reads.set(`the service of ${peerName(server)}`, context.service);
   if (memory !== undefined) reads.set('memory', memory);
   const parts = Array.from(
     reads,
