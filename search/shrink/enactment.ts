@@ -8,18 +8,13 @@ import { NONE, type Peer, type PeerId, type PeerMessage, type Us } from '../../c
 import { isUpToDate } from '../../record/cause/steps.ts';
 import { isQuorum } from '../../sim/check/quorum.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import { Simulation } from '../../sim/engine/simulation.ts';
-import type { SimEvent } from '../../sim/node/events.ts';
 import { decisionNode, withoutTime, type Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
-import { DecisionScheduler } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import type { Sent } from '../../sim/scheduler/decisions/message-pool.ts';
 import { leaseBefore } from '../../sim/scheduler/leases.ts';
-import { withDecisions } from '../../sim/to-decisions.ts';
 import type { World } from '../../sim/world/world.ts';
+import { runScript, ScriptedScheduler, type Script } from '../scripted-scheduler.ts';
 import { newestLeader, type Goal } from './outline.ts';
-
-type Script = Generator<Decision, void, void>;
 
 /** The most timeouts for one election, and the most round trips for one follower. */
 const MAX_CAMPAIGNS = 5;
@@ -39,42 +34,26 @@ export function enact<S, M extends PeerMessage>(
   schedule: Schedule,
   goals: readonly Goal[],
 ): Enacted {
-  const { config, seed } = withDecisions(schedule, [], false);
-  let actor!: Actor<S, M>;
-  const order = (world: World<S, M>): Actor<S, M> => (actor = new Actor(world, goals, []));
-  const simulation = new Simulation<S, M>({ peer, config, seed, faults: [], order });
-  simulation.run();
+  const create = (world: World<S, M>): Actor<S, M> => new Actor(world, goals);
+  const { scheduler: actor, simulation } = runScript(peer, schedule, create);
   const decisions = actor.readsClock ? actor.applied : actor.applied.map(withoutTime);
   return { decisions, violation: simulation.violation, events: simulation.position };
 }
 
-/** A scheduler that makes up each decision when the previous one has been executed. */
-class Actor<S, M extends PeerMessage> extends DecisionScheduler<S, M> {
+class Actor<S, M extends PeerMessage> extends ScriptedScheduler<S, M> {
   readonly readsClock: boolean;
-  private readonly list: Decision[];
-  private readonly script: Script;
+  protected readonly script: Script;
   /** The server that the last goal serves, and then the leaders so far. They help only if they must. */
   private readonly spared: PeerId[] = [];
   /** No decision happens before this time. */
   private notBeforeUs: Us = 0;
 
-  constructor(world: World<S, M>, goals: readonly Goal[], list: Decision[]) {
-    super(world, list);
-    this.list = list;
+  constructor(world: World<S, M>, goals: readonly Goal[]) {
+    super(world);
     this.readsClock = world.peer.needs.includes('clock');
     const last = goals.at(-1);
     if (last?.do === 'replicate' || last?.do === 'announce') this.spared.push(last.other);
     this.script = this.pursue(goals);
-  }
-
-  protected override choose(): SimEvent | null {
-    for (;;) {
-      const event = super.choose();
-      if (event !== null) return event;
-      const { done, value } = this.script.next();
-      if (done === true) return null;
-      this.list.push(value);
-    }
   }
 
   private *pursue(goals: readonly Goal[]): Script {
