@@ -6,6 +6,7 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { RunResult } from '../../sim/run.ts';
+import { withOperations } from '../../sim/schedule/operation.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { printScheduleFile, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
@@ -16,6 +17,7 @@ import {
   loadedUnderTest,
 } from '../../project/config/under-test.ts';
 import type { Config } from '../../project/config/config.ts';
+import { currentSchedule } from '../../project/files/adapted-run.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { requireOwnPass } from '../../project/files/recorded-peer.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
@@ -65,11 +67,12 @@ export function saveRegression(request: SaveRequest): SavedRegression {
   const { saved: recorded, result } = toSavedForm(file, scenario, source);
   // Nobody has checked the drift of a failure that is saved for the first time.
   const isAgain = force && result.verdict === 'pass' && holdsRun(paths[0]!, recorded);
-  const drift = isAgain ? measureDrift(scenario.peer, recorded.schedule) : undefined;
+  const drift = isAgain ? measureDrift(scenario.peer, recorded) : undefined;
   const isDoubted = force && upgradeDoubt(recorded, result) !== null;
   const accepted = drift?.digest ?? (isDoubted ? result.hash : undefined);
   const saved = accepted === undefined ? recorded : { ...recorded, acknowledgedDrift: accepted };
   const { schedule } = saved;
+  const gainsOperations = schedule.config.operations !== file.schedule.config.operations;
   const test = regressionTest({
     name,
     property: saved.expect?.property ?? '',
@@ -93,7 +96,7 @@ export function saveRegression(request: SaveRequest): SavedRegression {
     schedulePath: writeArtefact(directory, scheduleName, text, OPTION),
     // The user may have edited the test.
     testPath:
-      isAgain && accepted !== undefined && existsSync(paths[1]!)
+      isAgain && (accepted !== undefined || gainsOperations) && existsSync(paths[1]!)
         ? paths[1]!
         : writeArtefact(dirname(paths[1]!), basename(testName), test, OPTION),
     scenario,
@@ -138,7 +141,8 @@ interface SavedForm {
 
 /** Converts the file to the form in which it is saved. */
 function toSavedForm(file: ScheduleFile, scenario: Scenario, source: string): SavedForm {
-  const { schedule, expect } = file;
+  const { expect } = file;
+  const schedule = currentSchedule(scenario.peer, file);
   const run = replay(scenario.peer, schedule, source);
   requireOwnPass(file.peer, run.result, source);
   if (schedule.decisions === undefined) requireRecorded(file, run, source);
@@ -146,7 +150,12 @@ function toSavedForm(file: ScheduleFile, scenario: Scenario, source: string): Sa
   const isOther = comparison?.kind === 'changed' && comparison.outcome !== 'same';
   // The bug is fixed already, or hidden by another. Keep the decisions as they were recorded.
   if (expect?.verdict === 'violation' && (isOther || run.result.violation === null)) {
-    return { saved: file, result: run.result };
+    // Only an older file lacks its operations.
+    const operations = schedule.config.operations ?? run.operations;
+    return {
+      saved: { ...file, schedule: withOperations(file.schedule, operations) },
+      result: run.result,
+    };
   }
   if (run.result.violation === null) throw notFailing(source, run.result);
   const written = toDecisionSchedule(scenario, schedule, run.result, source);

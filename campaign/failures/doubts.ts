@@ -1,14 +1,17 @@
 /** Turns the status of a stored failure into the reasons and warnings that a user reads. */
+import { basename, dirname } from 'node:path';
 import type { Peer } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
+import { shellQuote } from '../../lib/node/shell.ts';
 import { warnOnce } from '../../lib/warnings.ts';
 import type { Drift } from '../../project/files/schedule-drift.ts';
 import type { RunResult } from '../../sim/run.ts';
 import { retry, type Retried, type RetryRequest } from './retry.ts';
 import type { StoredRun } from './stored.ts';
+import { operationsWarning } from './unstored-operations.ts';
 
 export interface Doubts extends Partial<Retried> {
-  /** Why the pass must not count. */
+  /** Why the pass must not count. If an adaptation violates a check, `run` has it too. */
   readonly stale: readonly string[];
   /** A warning changes no verdict. */
   readonly warning: string | null;
@@ -20,6 +23,13 @@ const DRIFT_ADVICE =
 /** Warns that the pass of the file at `path` has not come near its violation of `property`. */
 export function driftWarning(path: string, property: string, { text }: Drift): string {
   return `${printable(`${path} may be stale: ${text}, so it may no longer test ${property}.`)} ${DRIFT_ADVICE}`;
+}
+
+/** Says why a file tests nothing any more, and how to end that. */
+function deadReason(path: string, { text }: Drift): string {
+  const name = basename(path, '.json');
+  const again = `save ${shellQuote(path)} --as ${name} --directory ${shellQuote(dirname(path))} --force`;
+  return `${text}. To find the situation again, put the bug back for a moment, run \`fuzz\`, and save its failure as ${name}. If your change has made it impossible, acknowledge that with \`${again}\``;
 }
 
 /** Retries a file whose run has given `result`. There are no doubts about a run that has not passed. */
@@ -34,11 +44,15 @@ export function doubtsAbout(
   const { status, reason, drift, caveat } = retried;
   if (status === 'failing' || status === 'inapplicable' || status === 'unfinished')
     return { ...retried, stale: [`the schedule no longer applies: ${reason}`], warning: null };
+  if (drift?.isDead === true) {
+    const stale = [`the schedule no longer applies: ${deadReason(file.path, drift)}`];
+    return { ...retried, stale, warning: null };
+  }
   const drifted = drift && driftWarning(file.path, file.expect!.property!, drift);
   return {
     ...retried,
     stale: [],
-    warning: [caveat, drifted].filter(Boolean).join(' ') || null,
+    warning: [caveat, drifted, operationsWarning(peer, file)].filter(Boolean).join(' ') || null,
   };
 }
 

@@ -1,49 +1,82 @@
 /**
- * Measures how closely a passing run has followed a schedule that once failed. Nothing shows whether
- * a repair or another edit has changed the run, so the result is a warning and never a verdict.
+ * Judges whether a stored failure that passes still tests its bug. A repair changes the run from the faulty step
+ * on. Another edit may change it earlier, and the file is then of use only if an adaptation reaches that step.
  */
 import { createHash } from 'node:crypto';
 import type { Peer } from '../../contract/peer.ts';
+import { describeDecision } from '../../record/format/events.ts';
+import type { Adaptation } from '../../search/adapt/adapt.ts';
+import { isInput, nameOf } from '../../search/adapt/goal.ts';
+import { invariantOf, isAbout, isCustom } from '../../sim/check/invariants/index.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runToEnd } from '../../sim/run.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
+import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
-import { hasSameFields } from '../../sim/scheduler/decisions/message-pool.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { adaptFile } from './adapted-run.ts';
 
 export interface Drift {
-  /** A clause that says how much of the schedule has applied. */
+  /** A clause that says where the run has left the file. */
   readonly text: string;
+  /** Whether no adaptation has reached a step that is proven faulty. Otherwise a repair may explain the drift. */
+  readonly isDead: boolean;
   /** Identifies what has applied in place of each decision. A file stores it to accept this drift. */
   readonly digest: string;
 }
 
-/** Runs a schedule that passes. Returns undefined if the run has come near the end of its decisions. */
-export function measureDrift(peer: Peer, schedule: Schedule): Drift | undefined {
-  const { decisions } = schedule;
-  if (decisions === undefined) return undefined;
-  const { applied, inapplicable } = decisionsOf(runToEnd(peer, schedule))!;
-  const skipped = new Set(inapplicable.map(({ at }) => at));
-  const executed = decisions.filter((_, at) => !skipped.has(at));
-  const kept = new Set(executed.filter((each, at) => isAsRecorded(each, applied[at])));
-  // A missing write or application that matters also changes a later message.
-  const inputs = decisions.filter((each) => each.do !== 'persist' && each.do !== 'apply');
-  const first = inputs.findIndex((each) => !kept.has(each));
-  if (first < 0 || isFinalExchange(peer, inputs.slice(first), executed)) return undefined;
+/** Returns undefined if an adaptation of `file`, whose runs all pass, has come as far as its bug. */
+export function measureDrift(peer: Peer, file: ScheduleFile): Drift | undefined {
+  const { passing } = adaptFile(peer, file);
+  const drifts = passing.map((each) => driftOf(peer, file, each));
+  const run = runToEnd(peer, file.schedule);
+  const redrawn = needsOperations(file) ? (run.operations?.redrawn ?? []) : [];
+  const lost = redrawn.map(({ asked }) => asked);
+  const ofDecisions = drifts.includes(undefined)
+    ? undefined
+    : (drifts.find((each) => !each!.isDead) ?? drifts[0]);
+  const drift = ofDecisions ?? (lost.length > 0 ? LOST_OPERATIONS : undefined);
+  if (drift === undefined) return undefined;
+  const { applied = [], inapplicable = [] } = decisionsOf(run) ?? {};
   const course = JSON.stringify([
-    [...skipped],
+    inapplicable.map(({ at }) => at),
     applied.map((each) => Object.entries(each).toSorted(([a], [b]) => (a < b ? -1 : 1))),
+    ...lost,
   ]);
-  return {
-    text: `only ${kept.size} of ${decisions.length} decisions applied as recorded`,
-    digest: createHash('sha256').update(course).digest('hex').slice(0, 16),
-  };
+  const digest = createHash('sha256').update(course).digest('hex').slice(0, 16);
+  return { ...drift, digest };
 }
 
-/** If no message fits its description, a delivery takes the one at its position. */
-function isAsRecorded(recorded: Decision, applied: Decision | undefined): boolean {
-  if (recorded.do !== 'deliver' || recorded.says === undefined) return applied !== undefined;
-  return applied?.do === 'deliver' && hasSameFields(recorded.kind, recorded.says, applied.says!);
+const LOST_OPERATIONS = {
+  text: 'the service no longer has some of its operations, and others were drawn in their place',
+  isDead: false,
+};
+
+/** Raft's own invariants hold or fail whatever the commands mean. */
+function needsOperations({ expect }: ScheduleFile): boolean {
+  const check = { property: expect!.property! };
+  return invariantOf(check) === undefined || isCustom(check.property) || isAbout(check, 'service');
+}
+
+function driftOf(
+  peer: Peer,
+  { schedule, facts }: ScheduleFile,
+  { outcomes }: Adaptation,
+): Omit<Drift, 'digest'> | undefined {
+  const decisions = schedule.decisions!;
+  const first = outcomes.findIndex(({ isAsRecorded }) => !isAsRecorded);
+  const faulty = decisions.findIndex((each) => facts?.get(each)?.faulty !== undefined);
+  const { isTaken = false, isPrepared = false } = outcomes[faulty] ?? {};
+  if (first < 0 || (faulty >= 0 && (first >= faulty || (isTaken && isPrepared)))) return undefined;
+  const named = (at: number): string => `decision ${at + 1} (${describeDecision(decisions[at]!)})`;
+  const text = `its run departs from the file at ${named(first)} of ${decisions.length}`;
+  // The repair may have changed an earlier step with the same input, as it runs the same code.
+  const isProven = facts?.get(decisions[faulty]!)?.faulty === 'proven';
+  if (isProven && !isTaken && nameOf(decisions[first]!) !== nameOf(decisions[faulty]!))
+    return { text: `${text}, and no adaptation reaches the faulty ${named(faulty)}`, isDead: true };
+  // With facts, the first difference may be only in how a server has reacted to a decision.
+  const start = facts !== undefined && outcomes[first]!.isTaken ? first + 1 : first;
+  const rest = decisions.map((decision, at) => ({ decision, ...outcomes[at]! })).slice(start);
+  return isFinalExchange(peer, rest) ? undefined : { text, isDead: false };
 }
 
 /**
@@ -53,13 +86,13 @@ function isAsRecorded(recorded: Decision, applied: Decision | undefined): boolea
  */
 function isFinalExchange(
   peer: Peer,
-  rest: readonly Decision[],
-  executed: readonly Decision[],
+  rest: readonly { readonly decision: Decision; readonly isTaken: boolean }[],
 ): boolean {
-  const [other, ...more] = rest.filter((each) => !isReply(peer, each));
+  const inputs = rest.filter(({ decision }) => isInput(decision));
+  const [other, ...more] = inputs.filter(({ decision }) => !isReply(peer, decision));
   if (other === undefined) return true;
   return (
-    more.length === 0 && other !== rest[0] && other.do === 'deliver' && executed.includes(other)
+    more.length === 0 && other !== inputs[0] && other.decision.do === 'deliver' && other.isTaken
   );
 }
 

@@ -120,9 +120,10 @@ export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult
   const applied = `${length - inapplicable.length} of ${length} decisions apply`;
   // The user has accepted a drift for one commit, and this may be another.
   const stored = { ...file, path: 'the file', acknowledgedDrift: undefined };
-  const { stale, drift, reason, caveat } = doubtsAbout(peer, stored, result, {
+  const { stale, drift, reason, caveat, run } = doubtsAbout(peer, stored, result, {
     seedsAfterDrift: SEEDS_AFTER_DRIFT,
   });
+  if (run !== undefined) return classifyCommit(peer, file, run.result);
   const { verdict, reasons } = decide({
     ...evidenceOfRun(result),
     stale: [...whyOtherCode(file.peer, result), ...stale],

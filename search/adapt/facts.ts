@@ -1,0 +1,54 @@
+/** Records what happens in each decision of a failure, for its file. */
+import type { Peer } from '../../contract/peer.ts';
+import { storeValue } from '../../lib/values/stored-value.ts';
+import { diagnose } from '../../record/counterexample/diagnosis.ts';
+import type { Node } from '../../sim/node/node.ts';
+import type { DecisionFacts, RunFacts, ServerFacts } from '../../sim/schedule/decision-facts.ts';
+import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { Follower } from './follower.ts';
+import { NEW_SERVER, serverFacts } from './server-facts.ts';
+
+/** Longer runs get no facts, and no diagnosis. They are not shrunk, and their files must stay quick to write. */
+const MAX_DECISIONS = 10_000;
+const MAX_DIAGNOSED = 300;
+
+/** The longest message that is stored, in characters. */
+const MAX_FIELDS_LENGTH = 2_000;
+
+/** Runs the decisions of `schedule`, which must violate a check, and returns their facts. */
+export function factsOf(peer: Peer, schedule: Schedule): RunFacts | undefined {
+  const { decisions } = schedule;
+  if (decisions === undefined || decisions.length > MAX_DECISIONS) return undefined;
+  const facts = new Map<Decision, DecisionFacts>();
+  const known: ServerFacts[] = [];
+  const executed: Decision[] = [];
+  const noteChanges = (nodes: readonly Node[]): void => {
+    const decision = executed.at(-1);
+    if (decision === undefined) return;
+    const id = decisionNode(decision);
+    const [before = NEW_SERVER, after] = [known[id], (known[id] = serverFacts(nodes[id]!))];
+    const changes = Object.entries(after).filter(([name, value]) => value !== before[name]);
+    facts.set(decision, { changes: Object.fromEntries(changes), ...facts.get(decision) });
+  };
+  const { nodes } = Follower.run(peer, schedule, [], function* (run) {
+    for (const decision of decisions) {
+      if (!run.isEnabled(decision)) continue;
+      noteChanges(run.nodes);
+      const means = run.meaningOf(decision);
+      const fields = decision.do === 'deliver' ? storeValue(run.messageOf(decision)) : undefined;
+      const isSmall = fields !== undefined && JSON.stringify(fields).length <= MAX_FIELDS_LENGTH;
+      facts.set(decision, { ...(means !== null && { means }), ...(isSmall && { fields }) });
+      executed.push(decision);
+      yield decision;
+    }
+  });
+  noteChanges(nodes);
+  const diagnosis = decisions.length > MAX_DIAGNOSED ? null : diagnose(peer, schedule);
+  // A step without a number is in the heal phase, which says nothing about the decisions.
+  const step = Math.min(...(diagnosis?.suspects ?? []).map((each) => each.step ?? 0));
+  const faulty = executed[step - 1];
+  if (faulty !== undefined)
+    facts.set(faulty, { ...facts.get(faulty), faulty: diagnosis!.cause ? 'proven' : 'suspected' });
+  return facts;
+}
