@@ -178,6 +178,12 @@ export class CapturedLog implements LogView {
     return this.#entries[index - this.#origin - 1];
   }
 
+  /** Returns an index up to which two logs are known to agree above their snapshots, or 0. @internal */
+  static sharedUpTo(a: LogView, b: LogView): number {
+    const isShared = #entries in a && #entries in b && a.#entries === b.#entries;
+    return isShared ? Math.min(a.lastIndex, b.lastIndex) : 0;
+  }
+
   /** @internal */
   get compactedInMemory(): LogView['compactedInMemory'] {
     return this.#compacted;
