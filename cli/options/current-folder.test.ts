@@ -7,6 +7,7 @@ import { checkoutWarning, impliedOptions } from './current-folder.ts';
 
 const USES_NETWORK = 'package p\nimport (\n\t"6.5840/labrpc"\n)\n';
 const schedule = (peer) => JSON.stringify({ format: 'raft-sim/schedule', peer });
+const trace = (peer) => JSON.stringify({ format: 'raft-sim/trace', peer });
 const testRun = (directory) => JSON.stringify({ format: 'raft-sim/go-test-run', directory });
 
 const root = temporaryFolder();
@@ -17,6 +18,9 @@ for (const [path, text] of Object.entries({
   'course/src/raft1/built-in.json': schedule({ name: 'raft' }),
   'course/src/raft1/own.json': schedule({ name: 'go', file: 'src/raft1' }),
   'course/src/raft1/other.json': schedule({ name: 'raft', file: 'peer.ts' }),
+  'course/src/raft1/built-in.jsonl': trace({ name: 'raft' }),
+  'course/src/raft1/own.jsonl': trace({ name: 'go', file: '../raft1' }),
+  'course/src/raft1/old.jsonl': trace({ name: 'go' }),
   'course/src/raft1/test.json': testRun('../raft1'),
   'course/src/raft1/service.json': testRun('../rsm'),
   'course/src/kvraft1/rsm/rsm_test.go': 'package p\nimport tester "6.5840/tester1"\n',
@@ -63,6 +67,8 @@ test.each([
   'shrink 7 -o built-in.json',
   'explore own.json',
   'replay test.json',
+  'replay own.jsonl',
+  'export shiviz old.jsonl',
 ])('%s tests the package', (line) => {
   expect(impliedIn('course/src/raft1', line)).toBe('--peer ../raft1');
 });
@@ -74,6 +80,7 @@ test.each([
   'replay canary:7',
   'replay built-in.json --from 3',
   'replay other.json',
+  'replay built-in.jsonl',
   'replay service.json',
   'replay',
   'list',

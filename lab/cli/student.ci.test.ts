@@ -44,6 +44,14 @@ describeWithGo("in the folder of a student's package", () => {
     expect((await type(cwd, 'replay')).text).toContain('reproduced: the same run');
   });
 
+  test('a trace opens without --peer, and elsewhere says which option it needs', async () => {
+    const cwd = checkout();
+    await type(cwd, 'export trace lab-3:1 --to 200 -o run.jsonl');
+    expect((await type(cwd, 'replay run.jsonl')).text).toContain('reproduced: the same events');
+    const { code, err } = await type(dirname(cwd), 'replay raft/run.jsonl');
+    expect([code, err]).toEqual([3, expect.stringContaining('add --peer')]);
+  });
+
   nightlyTest('a busy loop is printed before its explanation, which takes long', async () => {
     const cwd = checkout(['func (rf *Raft) ticker() {', 'func (rf *Raft) ticker() {\nfor {\n}']);
     const child = startProgram(['lab', 'TestOldLeaderReturns'], { cwd, env });

@@ -1,5 +1,5 @@
 /** Mistakes and legal variants of Go solutions. A mistake replays its saved failure; bench/lab-mistakes.ts searches for them. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { runProgramAlone } from '../../test/program.ts';
@@ -74,7 +74,7 @@ describeWithGo('a solution in Go', () => {
     expect(text).not.toContain('(*Raft).Snapshot');
   });
 
-  nightlyTest('the export of a long log warns that its trace cannot be opened', async () => {
+  nightlyTest('the trace of a long log is small, and opens', async () => {
     const cwd = writeSolution(temporaryFolder(), CLASSIC_MISTAKES['follower-never-trims'].changes);
     const file = JSON.parse(
       readFileSync('lab/go/testing/schedules/follower-never-trims.json', 'utf8'),
@@ -83,10 +83,10 @@ describeWithGo('a solution in Go', () => {
     const config = { ...file.config, durationUs, healAtUs: durationUs, without };
     writeFileSync(join(cwd, 'long.json'), JSON.stringify({ ...file, config }));
     const words = 'export trace long.json --peer . -o run.jsonl'.split(' ');
-    expect(await runProgramAlone(words, { cwd, env: GO_ENVIRONMENT })).toMatchObject({
-      code: 0,
-      err: expect.stringContaining('cannot open a trace of over 64 MiB'),
-    });
+    await runProgramAlone(words, { cwd, env: GO_ENVIRONMENT });
+    expect(statSync(join(cwd, 'run.jsonl')).size).toBeLessThan(12_000_000);
+    const { out } = await runProgramAlone(['replay', 'run.jsonl'], { cwd, env: GO_ENVIRONMENT });
+    expect(out).toContain('reproduced: the same events');
   });
 
   const fuzz = `fuzz --no-shrink --runs ${sized({ check: 4, nightly: 300 })}`;

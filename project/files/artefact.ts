@@ -35,7 +35,13 @@ import {
   systemErrorCode,
 } from '../../lib/errors.ts';
 
-type Content = string | Uint8Array;
+/** A long text may come in parts, which are written one at a time. */
+type Content = Part | Iterable<string>;
+type Part = string | Uint8Array;
+
+function partsOf(text: Content): Iterable<Part> {
+  return typeof text === 'string' || ArrayBuffer.isView(text) ? [text] : text;
+}
 
 /** As the name of an output, this means standard output. */
 export const STDOUT = '-';
@@ -264,7 +270,7 @@ function writeDurably(path: string, text: Content, old: Stats | undefined): void
   const file = openSync(path, 'w', old?.mode ?? 0o666);
   try {
     if (old !== undefined) copyAccess(file, old);
-    writeAll(file, text);
+    for (const part of partsOf(text)) writeAll(file, part);
     fsyncSync(file);
   } finally {
     closeSync(file);
@@ -390,7 +396,8 @@ function writeToStream(
   const file = isOpen ? destination.descriptor : openSync(destination.path, 'w');
   try {
     // A terminal would execute any escape sequences in the text.
-    writeAll(file, isatty(file) ? printableLines(Buffer.from(text).toString()) : text);
+    for (const part of partsOf(text))
+      writeAll(file, isatty(file) ? printableLines(Buffer.from(part).toString()) : part);
   } catch (error) {
     if (systemErrorCode(error) !== 'EPIPE') throw error;
   } finally {
@@ -399,7 +406,7 @@ function writeToStream(
 }
 
 /** Writes all of `text` to a descriptor, retrying after partial writes. Throws system errors. */
-export function writeAll(file: number, text: Content): void {
+export function writeAll(file: number, text: Part): void {
   const bytes = Buffer.from(text);
   let written = 0;
   while (written < bytes.length) {

@@ -3,7 +3,7 @@
  * parsers are in lab/project/. Every command must tell such a file from a schedule without them.
  */
 import { RaftSimError } from '../../lib/errors.ts';
-import { readTextFile } from './read-text.ts';
+import { readStart, readTextFile } from './read-text.ts';
 
 export const TEST_RUN_FORMAT = 'raft-sim/go-test-run';
 
@@ -24,7 +24,9 @@ export function isLabRun(input: string): boolean {
 export function isLabRunFile(target: string): boolean {
   if (/^[0-9]+$/.test(target)) return false;
   try {
-    return isLabRun(readTextFile(target, 'a file'));
+    const format =
+      formatOf(readStart(target, 'a file')) ?? formatOf(readTextFile(target, 'a file'));
+    return format === 'lab-run';
   } catch {
     return false;
   }

@@ -75,7 +75,7 @@ export function printHistory(recording: AnyRecording, options: ExportOptions = {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** Encodes what JSON would lose as a trace does, such as `{"#set":[1]}`. */
+/** Encodes what JSON would lose, such as `{"#set":[1]}`. */
 function withMarkers(_key: string, part: unknown): unknown {
   const isLost = typeof part === 'number' ? !Number.isFinite(part) : typeof part === 'bigint';
   return isLost || isMap(part) || isSet(part) ? plainOf(part) : part;

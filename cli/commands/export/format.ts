@@ -1,4 +1,5 @@
 /** Looks up and prints export formats, for the `export` command and for the stepper. */
+import { originOf } from '../../../project/config/under-test.ts';
 import { packageVersion } from '../../../project/files/package-version.ts';
 import {
   allExports,
@@ -18,11 +19,12 @@ export function parseFormat(name: string): ExportFormat {
   throw usage('export', name, `one of ${names.join(', ')}`, didYouMean(name, names));
 }
 
-/** The text of the export. Throws RaftSimError E_USAGE. */
+/** The text of the export, in parts that each end in a newline. Throws RaftSimError E_USAGE. */
 export function exportText(
   recording: AnyRecording,
   format: ExportFormat,
   options: ExportOptions = {},
-): string {
-  return format.print(recording, { ...options, version: packageVersion() });
+): Iterable<string> {
+  const all = { ...options, version: packageVersion(), peerFile: originOf(recording.peer).file };
+  return format.lines?.(recording, all) ?? [format.print(recording, all)];
 }

@@ -13,6 +13,8 @@ export interface ExportOptions {
   readonly time?: ExportTime | undefined;
   /** The version of raft-sim, for formats that record their writer. */
   readonly version?: string | undefined;
+  /** The module of the user's peer, for formats that name it. @internal */
+  readonly peerFile?: string | undefined;
   /** Receives a sentence about each thing that the format has left out. @internal */
   readonly warn?: ((sentence: string) => void) | undefined;
 }
@@ -36,6 +38,8 @@ export interface ExportFormat {
    * invalid.
    */
   print(recording: AnyRecording, options: ExportOptions): string;
+  /** Like `print`, for a text that may be too long for one string. Each line ends in a newline. @internal */
+  lines?(recording: AnyRecording, options: ExportOptions): Iterable<string>;
 }
 
 /** Events `from .. end - 1`. */

@@ -1,6 +1,6 @@
 /**
- * A canonical JSON encoding of the values in a peer's messages and commands: equal values give
- * equal text. A value that JSON cannot hold becomes an object with a single key that begins with
+ * A canonical JSON encoding of messages and commands, for the formats of other programs: equal
+ * values give equal text. A value that JSON cannot hold becomes an object with a single key that begins with
  * `#`. JSON numbers are integers; other numbers are encoded as text.
  */
 import { isMap, isSet } from '../../../lib/values/values.ts';
@@ -82,27 +82,4 @@ function sorted(items: readonly Plain[]): Plain[] {
 /** A locale-independent order. */
 function byCodeUnits(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
-}
-
-/** The inverse of {@link plainOf}. Markers of what it could not represent are left in place. */
-export function fromPlain(plain: Plain): unknown {
-  if (typeof plain !== 'object' || plain === null) return plain;
-  if (Array.isArray(plain)) return plain.map(fromPlain);
-  const fields = Object.entries(plain).map(([key, item]) => [key, fromPlain(item)] as const);
-  const [marker, value] = fields[0] ?? [];
-  if (marker === '#undefined') return undefined;
-  if (typeof value === 'string') {
-    if (marker === '#number') return Number(value);
-    if (marker === '#bigint' && /^-?\d+$/.test(value)) return BigInt(value);
-  } else if (Array.isArray(value)) {
-    if (marker === '#text') return value.join('');
-    if (marker === '#set') return new Set(value);
-    if (marker === '#map' && value.every(isPair)) return new Map(value);
-    if (marker === '#object' && value.every(isPair)) return Object.fromEntries(value);
-  }
-  return Object.fromEntries(fields);
-}
-
-function isPair(item: unknown): item is [unknown, unknown] {
-  return Array.isArray(item) && item.length === 2;
 }

@@ -3,7 +3,7 @@
  * they arrive, and the state changes add up to the keyframes.
  */
 import type { RaftSimError } from '../../../lib/errors.ts';
-import type { Plain } from '../format/plain.ts';
+import { shownText } from '../../../lib/values/value-text.ts';
 import { SCALARS, type ServerState, type StateChange } from './server-state.ts';
 import type {
   TraceEnd,
@@ -13,6 +13,7 @@ import type {
   TraceSend,
   TraceViolation,
 } from './trace.ts';
+import { sameValue } from './value-json.ts';
 
 /** Creates the error for a field of the current line. */
 type Failure = (path: string, found: unknown, expected: string) => RaftSimError;
@@ -28,7 +29,7 @@ export class TraceChecks {
   private nextMessage: number | null;
   private readonly sent = new Map<number, TraceSend>();
   /** Each server's state as leaves by path; null before the first keyframe. */
-  private servers: Map<string, Plain>[] | null = null;
+  private servers: Map<string, unknown>[] | null = null;
 
   constructor(header: TraceHeader) {
     this.header = header;
@@ -36,6 +37,11 @@ export class TraceChecks {
     this.next = header.from;
     for (const each of header.sent) this.sent.set(each.message, each);
     this.nextMessage = header.from === 0 ? header.sent.length : null;
+  }
+
+  /** The body of a message that an earlier line has sent, or undefined. */
+  bodyOf(message: number): unknown {
+    return this.sent.get(message)?.body;
   }
 
   keyframe({ position, hash, servers }: TraceKeyframe, fail: Failure): void {
@@ -56,7 +62,7 @@ export class TraceChecks {
       throw fail(
         `servers[${i}].${path}`,
         leaves[i]!.get(path),
-        `${JSON.stringify(known.get(path))}, which the events before it lead to`,
+        `${shownText(known.get(path))}, which the events before it lead to`,
       );
     });
     this.servers = leaves;
@@ -98,12 +104,12 @@ export class TraceChecks {
     const sent = message < 0 ? undefined : this.sent.get(message);
     // Messages sent before the window are unknown.
     if (sent === undefined) {
-      if (message < 0 || this.header.from > 0) return;
+      if (message < 0 || (this.header.from > 0 && body !== null)) return;
       throw fail('m', message, 'a message that was sent before');
     }
     if (sent.from !== from) throw fail('from', from, String(sent.from));
     if (sent.to !== node) throw fail('at', node, String(sent.to));
-    if (JSON.stringify(sent.body) !== JSON.stringify(body)) {
+    if (!sameValue(sent.body, body)) {
       throw fail('body', body, 'the body with which it was sent');
     }
   }
@@ -127,8 +133,8 @@ export class TraceChecks {
       throw fail(`${path}[1]`, name, 'a field of a server');
     }
     const known = leaves.get(name) ?? null;
-    if (JSON.stringify(known) !== JSON.stringify(before)) {
-      throw fail(`${path}[2]`, before, `${JSON.stringify(known)}, as it was before the event`);
+    if (!sameValue(known, before)) {
+      throw fail(`${path}[2]`, before, `${shownText(known)}, as it was before the event`);
     }
     if (after === null) leaves.delete(name);
     else leaves.set(name, after);
@@ -136,19 +142,19 @@ export class TraceChecks {
 }
 
 /** Flattens a server's state into leaves, under the paths that state changes use. */
-export function leavesOf(server: ServerState): Map<string, Plain> {
-  const leaves = new Map<string, Plain>(SCALARS.map((name) => [name, server[name]]));
+export function leavesOf(server: ServerState): Map<string, unknown> {
+  const leaves = new Map<string, unknown>(SCALARS.map((name) => [name, server[name]]));
   for (const [index, term, command] of server.log) leaves.set(`log.${index}`, [term, command]);
   for (const [id, match, next] of server.progress) leaves.set(`progress.${id}`, [match, next]);
   return leaves;
 }
 
 function firstDifference(
-  a: ReadonlyMap<string, Plain>,
-  b: ReadonlyMap<string, Plain>,
+  a: ReadonlyMap<string, unknown>,
+  b: ReadonlyMap<string, unknown>,
 ): string | null {
   for (const path of new Set([...a.keys(), ...b.keys()])) {
-    if (JSON.stringify(a.get(path)) !== JSON.stringify(b.get(path))) return path;
+    if (!sameValue(a.get(path), b.get(path))) return path;
   }
   return null;
 }

@@ -3,6 +3,7 @@ import type { Effect, PeerMessage } from '../../../contract/peer.ts';
 import { sizeOf } from '../../../sim/node/blobs.ts';
 import { survivalOf } from '../../../sim/schedule/decision.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
+import { withOperations } from '../../../sim/schedule/operation.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { TraceHash } from '../../../sim/engine/trace-hash.ts';
 import { discardReason } from '../../format/events.ts';
@@ -10,10 +11,8 @@ import type { Recording } from '../../recording.ts';
 import type { RunEvent, RunMessage } from '../../recorder/run-event.ts';
 import { encodeNote } from './notes.ts';
 import { windowOf, type ExportOptions } from '../format/options.ts';
-import { plainOf } from '../format/plain.ts';
 import { changesBetween, serverStateOf } from './server-state.ts';
 import {
-  KEYFRAME_EVERY,
   RELEASE,
   type Trace,
   type TraceEffect,
@@ -26,16 +25,7 @@ import {
 /** Throws RaftSimError E_USAGE if the window is invalid. */
 export function traceOf(recording: Recording, options: ExportOptions = {}): Trace {
   const { from, end } = windowOf(recording, options);
-  const { result, length, peer, schedule } = recording;
-  const events: TraceEvent[] = [];
-  const keyframes: TraceKeyframe[] = [];
-  for (let position = from; position < end; position++) {
-    if (position === from || position % KEYFRAME_EVERY === 0) {
-      keyframes.push(keyframeAt(recording, position));
-    }
-    events.push(eventOf(recording, recording.events[position]!));
-  }
-  if (keyframes.length === 0) keyframes.push(keyframeAt(recording, from));
+  const { result, length, peer } = recording;
   const isWhole = end === length;
   return {
     header: {
@@ -44,15 +34,15 @@ export function traceOf(recording: Recording, options: ExportOptions = {}): Trac
         version: options.version ?? RELEASE,
         semantics: ENGINE_SEMANTICS,
       },
-      peer: { name: peer.name },
-      schedule: withoutPlan(schedule),
+      peer: { name: peer.name, ...(options.peerFile && { file: options.peerFile }) },
+      schedule: storedSchedule(recording),
       isWalk: schedule.walk !== undefined,
       unwatched: result.unwatched,
       from,
       sent: from === 0 ? recording.messages.filter(({ sentIn }) => sentIn < 0).map(sendOf) : [],
     },
-    keyframes,
-    events,
+    keyframes: [keyframeAt(recording, from)],
+    events: recording.events.slice(from, end).map((event) => eventOf(recording, event)),
     violation: isWhole ? violationOf(recording) : null,
     end: isWhole
       ? {
@@ -65,9 +55,10 @@ export function traceOf(recording: Recording, options: ExportOptions = {}): Trac
   };
 }
 
-function withoutPlan({ scenario, seed, config, faults, decisions }: Schedule): Schedule {
-  const drawn = { scenario, seed, config, faults };
-  return decisions === undefined ? drawn : { ...drawn, decisions };
+/** The plan of a walk is code, so it is left out. */
+function storedSchedule({ schedule, operations }: Recording): Schedule {
+  const { walk: _, ...stored } = withOperations(schedule, operations?.stored);
+  return stored;
 }
 
 function keyframeAt(recording: Recording, position: number): TraceKeyframe {
@@ -89,7 +80,7 @@ function eventOf(recording: Recording, event: RunEvent): TraceEvent {
     from,
     message,
     what: truncate(what),
-    body: event.arrived === null ? null : plainOf(event.arrived.message),
+    body: event.arrived === null ? null : event.arrived.message,
     note: discardReason(event),
     asides: notes.map((note) => truncate(encodeNote(note))),
     crashes: event.crashes.map(({ node: who, survival, cause }) => ({
@@ -97,7 +88,7 @@ function eventOf(recording: Recording, event: RunEvent): TraceEvent {
       ...survivalOf(survival),
       cause,
     })),
-    answers: event.answers.map(({ node: server, command }) => [server, plainOf(command)]),
+    answers: event.answers.map(({ node: server, command }) => [server, command]),
     effects: event.effects.flatMap((effect) => effectOf(recording, effect)),
     sends: event.sent.map(sendOf),
     changes: event.touches.flatMap((touch) =>
@@ -117,7 +108,7 @@ function sendOf(sent: RunMessage): TraceSend {
     nth,
     says: truncate(says),
     fate,
-    body: plainOf(message),
+    body: message,
   };
 }
 

@@ -12,56 +12,52 @@ import {
   type TraceSend,
 } from './trace.ts';
 import { SCALARS, type ServerState } from './server-state.ts';
+import { convertEvent, convertKeyframe, convertSends, TraceValues } from './values.ts';
 
-/** Returns one JSON text per line, with fields in a fixed order and empty ones omitted. */
-export function printTrace({ header, keyframes, events, violation, end }: Trace): string {
-  const digest = new LineDigest();
-  const lines: string[] = [];
-  const add = (value: object): void => {
-    const line = jsonText(value);
-    lines.push(`${line.slice(0, -1)},"digest":"${digest.next(line)}"}`);
-  };
-  add(headerLine(header));
-  let at = 0;
-  const frameBefore = (position: number): void => {
-    while (at < keyframes.length && keyframes[at]!.position <= position) {
-      add(keyframeLine(keyframes[at++]!));
-    }
-  };
-  for (const event of events) {
-    frameBefore(event.number);
-    add(eventLine(event));
-  }
-  frameBefore(Infinity);
-  if (violation !== null) {
-    const { at: event, property, kind, statement, source, message, node } = violation;
-    add({ violation: property, kind, at: event, node, message, statement, source });
-  }
-  if (end !== null) {
-    add({ end: end.events, t: end.timeUs, verdict: end.verdict, h: end.hash });
-  }
-  return `${lines.join('\n')}\n`;
+/** Returns the whole text of a trace. */
+export function printTrace(trace: Trace): string {
+  return [...traceLines(trace)].join('');
 }
 
-function headerLine({
-  engine,
-  peer,
-  schedule,
-  isWalk,
-  unwatched,
-  from,
-  sent,
-}: TraceHeader): object {
-  const file: unknown = JSON.parse(printScheduleFile({ engine, peer, schedule, expect: null }));
-  const { scenario, seed, config, faults, decisions } = inOrder(file) as Readonly<
-    Record<string, unknown>
-  >;
+/** Yields one JSON text and a newline at a time, with fields in a fixed order and empty ones omitted. */
+export function* traceLines(trace: Trace): Generator<string, void> {
+  const digest = new LineDigest();
+  for (const value of valuesOfLines(trace)) {
+    const line = jsonText(value);
+    yield `${line.slice(0, -1)},"digest":"${digest.next(line)}"}\n`;
+  }
+}
+
+function* valuesOfLines({ header, keyframes, events, violation, end }: Trace): Generator<object> {
+  const { write } = new TraceValues();
+  yield headerLine({ ...header, sent: convertSends(header.sent, write) });
+  for (const keyframe of keyframes) yield keyframeLine(convertKeyframe(keyframe, write));
+  const sent = new Set(header.sent.map(({ message }) => message));
+  for (const event of events) {
+    // A message that arrives has its body only if no earlier line has sent it.
+    yield eventLine(
+      convertEvent(sent.has(event.message) ? { ...event, body: null } : event, write),
+    );
+    for (const { message } of event.sends) sent.add(message);
+  }
+  if (violation !== null) {
+    const { at, property, kind, statement, source, message, node } = violation;
+    yield { violation: property, kind, at, node, message, statement, source };
+  }
+  if (end !== null) yield { end: end.events, t: end.timeUs, verdict: end.verdict, h: end.hash };
+}
+
+function headerLine({ schedule, isWalk, unwatched, from, sent, ...origin }: TraceHeader): object {
+  const text = printScheduleFile({ ...origin, schedule, expect: null });
+  const file = JSON.parse(text) as Readonly<Record<string, unknown>>;
+  const { format: _format, formatVersion: _version, expect: _expect, engine, peer, ...run } = file;
   return {
     format: TRACE_FORMAT,
     formatVersion: TRACE_VERSION,
     engine,
     peer,
-    schedule: { scenario, seed, config, faults, decisions },
+    // Decisions keep their order, because they hold the user's values.
+    schedule: { ...run, config: inOrder(run['config']), faults: inOrder(run['faults']) },
     walk: isWalk,
     ...(unwatched.length > 0 ? { unwatched } : {}),
     from,
@@ -100,7 +96,7 @@ function eventLine(event: TraceEvent): object {
     at: node,
     ...(message < 0 ? {} : { from, m: message }),
     what,
-    ...(message < 0 ? {} : { body }),
+    ...(body === null ? {} : { body }),
     ...(note === null ? {} : { note }),
     ...(asides.length > 0 ? { asides } : {}),
     ...(crashes.length > 0

@@ -27,7 +27,7 @@ export const hash = z.custom<string>(
   { error: '16 hexadecimal digits' },
 );
 
-const plain = z.custom<z.core.util.JSONType>((value) => value !== undefined, { error: 'JSON' });
+const plain = z.custom<unknown>((value) => value !== undefined, { error: 'JSON' });
 
 const effect = z.custom<readonly [keyof typeof EFFECTS, ...(number | string)[]]>(
   (value) => {
@@ -64,13 +64,7 @@ export const headerSchema = z.strictObject({
   formatVersion: int(1, 1_000_000),
   engine: z.unknown(),
   peer: z.unknown(),
-  schedule: z.strictObject({
-    scenario: z.unknown(),
-    seed: z.unknown(),
-    config: z.unknown(),
-    faults: z.unknown(),
-    decisions: z.unknown(),
-  }),
+  schedule: z.looseObject({}),
   walk: bool,
   unwatched: longList(z.strictObject({ name: words, why: oneOf(DISABLED_REASONS) })).optional(),
   from: position,

@@ -3,7 +3,7 @@ import type { LogEntry, PeerView, ProgressView } from '../../../contract/peer.ts
 import { diff } from '../../diff.ts';
 import type { Touch } from '../../recorder/run-event.ts';
 import { shownBy, type Shown } from '../../server.ts';
-import { plainOf, type Plain } from '../format/plain.ts';
+import { sameValue } from './value-json.ts';
 
 /** For a server that is down, this is its state when it crashed. */
 export interface ServerState extends Omit<Shown, 'log' | 'progress'> {
@@ -13,7 +13,7 @@ export interface ServerState extends Omit<Shown, 'log' | 'progress'> {
   readonly snapshotIndex: number;
   readonly snapshotTerm: number;
   /** Index, term and command of each entry, ascending. */
-  readonly log: readonly (readonly [index: number, term: number, command: Plain])[];
+  readonly log: readonly (readonly [index: number, term: number, command: unknown])[];
   /** A leader's replication progress for each server. */
   readonly progress: readonly (readonly [node: number, matchIndex: number, nextIndex: number])[];
 }
@@ -22,7 +22,7 @@ export interface ServerState extends Omit<Shown, 'log' | 'progress'> {
  * A leaf of a server's state before and after an event, null where absent. `log.6` is `[term,
  * command]`.
  */
-export type StateChange = readonly [node: number, path: string, before: Plain, after: Plain];
+export type StateChange = readonly [node: number, path: string, before: unknown, after: unknown];
 
 /** The leaves that are always present, in the order in which they are written. */
 export const SCALARS = [
@@ -72,8 +72,8 @@ export function changesBetween(before: Touch<unknown>, after: Touch<unknown>): S
   for (const leaf of diff(listsIn(before.view), listsIn(after.view), options).leaves) {
     // The other fields of the log are among the scalars.
     if (!/\d$/.test(leaf.path)) continue;
-    const [from, to] = [plainLeaf(leaf.before), plainLeaf(leaf.after)];
-    if (JSON.stringify(from) !== JSON.stringify(to)) changes.push([node, leaf.path, from, to]);
+    const [from, to] = [storedLeaf(leaf.before), storedLeaf(leaf.after)];
+    if (!sameValue(from, to)) changes.push([node, leaf.path, from, to]);
   }
   return changes;
 }
@@ -83,13 +83,13 @@ function listsIn({ log, progress }: PeerView): Pick<PeerView, 'log' | 'progress'
 }
 
 /** The command or configuration of an entry; null for a no-op. */
-function contentOf(entry: LogEntry): Plain {
+function contentOf(entry: LogEntry): unknown {
   if (entry.kind === 'noop') return null;
-  return plainOf(entry.kind === 'config' ? { config: entry.configuration } : entry.command);
+  return entry.kind === 'config' ? { config: entry.configuration } : entry.command;
 }
 
 /** Encodes an entry as `[term, command]`, and a follower's progress as `[match, next]`. */
-function plainLeaf(leaf: unknown): Plain {
+function storedLeaf(leaf: unknown): unknown {
   const value = leaf as LogEntry | ProgressView | null | undefined;
   if (value === undefined || value === null) return null;
   return 'term' in value ? [value.term, contentOf(value)] : [value.matchIndex, value.nextIndex];

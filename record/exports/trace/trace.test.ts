@@ -208,6 +208,7 @@ describe('detects tampering with', () => {
     ['a server that is not there', /"at":3/, '"at":6', '.at'],
     ['a message that nobody sent', /"m":20,/, '"m":99999,', '.m'],
     ['a hash that is none', /"h":"[0-9a-f]{16}"/, '"h":"xyz"', '.h'],
+    ['pieces of another length', /("\$pieces":\[)\d+/, '$1113', ''],
     ['a state that was not', /(\[\d,"term",)\d+/, '$177', '.state['],
   ];
   test.each(FORGERIES)('%s, even if the digests match', (_name, pattern, replacement, path) => {
@@ -268,7 +269,7 @@ describe('a file that is not a trace is rejected', () => {
   const CASES: readonly (readonly [string, string, string])[] = [
     ['nothing', '', 'E_EMPTY'],
     ['a schedule file', '{"format":"raft-sim/schedule","formatVersion":2}\n', 'E_FORMAT'],
-    ['a newer one', '{"format":"raft-sim/trace","formatVersion":12}\n', 'E_FORMAT_TOO_NEW'],
+    ['a newer one', '{"format":"raft-sim/trace","formatVersion":13}\n', 'E_FORMAT_TOO_NEW'],
     ['text', 'hello\nworld\n', 'E_SYNTAX'],
     ['a cut header', '{"format":"raft-sim/trace","formatV', 'E_TRUNCATED'],
   ];

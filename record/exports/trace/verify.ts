@@ -4,7 +4,6 @@ import { argumentsOf } from '../../../lib/arguments.ts';
 import type { GeneratedSchedule, Schedule } from '../../../sim/schedule/schedule.ts';
 import type { Seed } from '../../../sim/random/choose.ts';
 import { Recording } from '../../recording.ts';
-import { plainOf } from '../format/plain.ts';
 import {
   RELEASE,
   type Trace,
@@ -13,6 +12,7 @@ import {
   type TraceViolation,
 } from './trace.ts';
 import { traceOf } from './from-recording.ts';
+import { sameValue } from './value-json.ts';
 
 /** Where a run diverges from its trace. */
 export interface TraceDifference {
@@ -68,8 +68,7 @@ export function compareTrace(trace: Trace, recording: Recording): TraceDifferenc
   const isOtherRelease = trace.header.engine.version !== RELEASE;
   for (const [i, event] of recorded.entries()) {
     const found = again?.events[i];
-    if (found !== undefined && same(event, found)) continue;
-    if (found !== undefined && isOtherRelease && same(stepOf(event), stepOf(found))) continue;
+    if (found !== undefined && (isOtherRelease ? sameStep : sameValue)(event, found)) continue;
     return { event: event.number, recorded: event.hash, found: found?.hash ?? null };
   }
   if (end === null) return null;
@@ -77,8 +76,8 @@ export function compareTrace(trace: Trace, recording: Recording): TraceDifferenc
   const isSame =
     (isOtherRelease
       ? violation?.property === again?.violation?.property
-      : same(withoutProse(violation), withoutProse(again?.violation ?? null))) &&
-    same(end, again?.end ?? null) &&
+      : sameValue(withoutProse(violation), withoutProse(again?.violation ?? null))) &&
+    sameValue(end, again?.end ?? null) &&
     end.events === length;
   return isSame ? null : { event: end.events, recorded: end.hash, found: result.hash };
 }
@@ -90,12 +89,7 @@ function withoutProse(violation: TraceViolation | null): object | null {
   return { at, property, kind, node };
 }
 
-/** The fields compared for another release, which may describe the same step and state differently. */
-function stepOf({ timeUs, name, node, message, hash }: TraceEvent): object {
-  return { timeUs, name, node, message, hash };
-}
-
-/** Deep equality that ignores the order of fields. */
-function same(a: object | null, b: object | null): boolean {
-  return JSON.stringify(plainOf(a)) === JSON.stringify(plainOf(b));
+/** Another release may describe the same step and state differently. */
+function sameStep(a: TraceEvent, b: TraceEvent): boolean {
+  return (['timeUs', 'name', 'node', 'message', 'hash'] as const).every((key) => a[key] === b[key]);
 }

@@ -33,19 +33,14 @@ export function parseCheckedJson(input: string, source: string, content: string)
 
 /**
  * Returns `input` without a byte order mark. Throws RaftSimError E_TOO_LARGE for more than
- * `maxLength` characters, E_ENCODING or E_EMPTY.
+ * {@link MAX_FILE_SIZE} characters, E_ENCODING or E_EMPTY.
  */
-export function checkText(
-  input: string,
-  source: string,
-  content: string,
-  maxLength = MAX_FILE_SIZE,
-): string {
-  if (input.length > maxLength) {
+export function checkText(input: string, source: string, content: string): string {
+  if (input.length > MAX_FILE_SIZE) {
     throw new RaftSimError('E_TOO_LARGE', {
       source,
       found: `${input.length} characters`,
-      expected: `at most ${maxLength}`,
+      expected: `at most ${MAX_FILE_SIZE}`,
     });
   }
   const text = input.startsWith('\u{feff}') ? input.slice(1) : input;

@@ -33,7 +33,6 @@ import {
 } from '../../../recorder/run-event.ts';
 import { FullRecorder } from '../../../recorder/run-recorder.ts';
 import { Recording } from '../../../recording.ts';
-import { fromPlain, type Plain } from '../../format/plain.ts';
 import { leavesOf } from '../consistency.ts';
 import { decodeNote } from '../notes.ts';
 import type { ServerState } from '../server-state.ts';
@@ -263,10 +262,10 @@ class StoredServer {
   }
 
   /** Applies one change. `path` is as in a trace: `term`, `log.6`, `progress.2`. */
-  set(path: string, value: Plain): void {
+  set(path: string, value: unknown): void {
     const [field, key] = path.split('.');
     const index = Number(key);
-    const pair = Array.isArray(value) ? (value as readonly Plain[]) : null;
+    const pair = Array.isArray(value) ? (value as readonly unknown[]) : null;
     if (field === 'log') {
       const history = this.entries.get(index) ?? [];
       this.length += Number(pair !== null) - Number(history.at(-1)?.[1] !== undefined);
@@ -296,10 +295,9 @@ class StoredServer {
   }
 }
 
-function entryOf([stored, content = null]: readonly Plain[]): LogEntry {
+function entryOf([stored, command]: readonly unknown[]): LogEntry {
   const term = Number(stored);
-  if (content === null) return { term, kind: 'noop' };
-  const command = fromPlain(content);
+  if (command === null) return { term, kind: 'noop' };
   const configuration = fieldOf(command, 'config');
   return isConfiguration(configuration)
     ? { term, kind: 'config', configuration }
@@ -355,7 +353,7 @@ class StoredMessages {
         this.describe(each.message) === send.says,
     );
     const message = at < 0 ? { type: send.kind } : this.waiting.splice(at, 1)[0]!.message;
-    Object.assign(message, fromPlain(send.body));
+    Object.assign(message, send.body);
     this.descriptions.set(message, send.says);
     return (this.known[send.message] = this.build(send, message, event));
   }
@@ -423,7 +421,7 @@ class StoredAsides {
       all.push({ kind: 'crash', crash: { node: crashed, survival, cause: cause as FaultName } });
     }
     for (const [server, command] of answers) {
-      all.push({ kind: 'answer', node: server, command: fromPlain(command) });
+      all.push({ kind: 'answer', node: server, command });
     }
     if (note !== null) {
       const why: Discarded = note.includes('incarnation')
