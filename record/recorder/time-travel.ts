@@ -36,7 +36,7 @@ export class TimeTravel<S, M extends PeerMessage> {
     this.checkpoints.push(simulation.save());
   }
 
-  /** The client operations of the whole run, once it has been explored. */
+  /** The client operations of the whole run, once it has been explored. @internal */
   get operations(): Simulation['operations'] {
     return this.simulation.operations;
   }
