@@ -78,12 +78,13 @@ const revoked = Proxy.revocable({}, {});
 revoked.revoke();
 
 test.each([
-  ['an instance of Box at all[0]', { all: [new Box(1n)] }, { all: [{ content: 1n }] }],
+  ['an instance of Box', { all: [new Box(1n)] }, { all: [{ content: 1n }] }],
   ['an instance of Secret', new Secret(), { amount: 5n }],
   ['an instance of Queue', Queue.of(1), [1]],
   ['an instance of Error', new Error('no'), { name: 'Error', message: 'no', cause: undefined }],
-  ['a function at run', { a: 1, run() {} }, { a: 1 }],
-  ['a symbol at [0]', [Symbol('s')], [undefined]],
+  ['a function', { a: 1, run() {} }, { a: 1 }],
+  ['a function', { then() {} }, {}],
+  ['a symbol', [Symbol('s')], [undefined]],
   ['an object with hidden or extra fields', { [Symbol('s')]: 1 }, {}],
   ['an object with hidden or extra fields', Object.assign([1], { more: 2 }), [1]],
   ['a value that is too deep or unreadable', [revoked.proxy], undefined],

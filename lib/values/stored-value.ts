@@ -6,11 +6,12 @@
  * A file holds no code, so an instance of a class is stored as a plain object with its fields, and functions
  * and symbols are left out. The field `inexact` then names the first such part.
  */
-import { parse, stringify, type ParseOptions, type StringifyOptions } from 'devalue';
+import { defaultStringifyOperations, parse, stringify } from 'devalue';
+import type { ParseOptions, StringifyOperations as Writing } from 'devalue';
 import { describeValue, RaftSimError } from '../errors.ts';
 import { classesOf, classNameOf, whileReading } from './instances.ts';
 import { isReadAsJson } from './value-text.ts';
-import { bytesOf, isCode, isObject, kindOf, partsOf, pathTo, tagOf } from './values.ts';
+import { bytesOf, isCode, isObject, kindOf, partsOf, tagOf } from './values.ts';
 
 /** JSON that {@link loadValue} turns into a value. */
 export type StoredValue = null | boolean | number | string | object;
@@ -28,13 +29,15 @@ const RESERVED_NAMES = new Set(['$devalue', '__proto__', 'constructor', 'prototy
 /** Encodes any value, and never throws. The result may be `value` itself, so neither may be changed. */
 export function storeValue(value: unknown): StoredValue {
   let inexact: string | undefined;
-  const note = (found: string, path: string): void => {
-    inexact ??= path === '' ? found : `${found} at ${path.replace(/^\./, '')}`;
+  // devalue asks for the type of each part first.
+  const typeOf: Writing['typeOf'] = (part: unknown) => {
+    inexact ??= lossIn(part);
+    return isCode(part) ? 'undefined' : defaultStringifyOperations.typeOf(part);
   };
   try {
     return whileReading(() => {
       if (isJson(value, 0)) return value as StoredValue;
-      const text = stringify(dataOf(value, note), REDUCERS, WRITING);
+      const text = stringify(value, REDUCERS, { operations: { ...WRITING, typeOf } });
       return { $devalue: text, ...(inexact && { inexact }) };
     });
   } catch {
@@ -60,7 +63,7 @@ export function loadValue(stored: StoredValue, source = 'a stored value', path =
   }
 }
 
-/** Names the first part that was not stored exactly, such as `an instance of Money at amounts[0]`, or is null. */
+/** Names the first part that was not stored exactly, such as `an instance of Money`, or is null. */
 export function inexactPartOf(stored: StoredValue): string | null {
   return isEncoded(stored) && typeof stored.inexact === 'string' ? stored.inexact : null;
 }
@@ -91,62 +94,27 @@ function hasOtherFields(value: object): boolean {
   return names.length !== (kindOf(value) === 'record' ? Reflect.ownKeys(value).length : 0);
 }
 
-/** Copies what devalue can write of a value, and passes every other part to `note`. */
-function dataOf(root: unknown, note: (found: string, path: string) => void): unknown {
-  const copies = new Map<object, unknown>();
-
-  function copy(value: unknown, path: string): unknown {
-    if (isCode(value)) return note(`a ${typeof value}`, path);
-    if (!isObject(value)) return value;
-    if (copies.has(value)) return copies.get(value);
-    const kind = kindOf(value);
-    const tag = tagOf(value);
-    if (classesOf(value, kind).length > 0 || tag === 'Error')
-      note(`an instance of ${classNameOf(value) || 'a class'}`, path);
-    else if (hasOtherFields(value)) note('an object with hidden or extra fields', path);
-    if (kind === 'bytes' || tag === 'Date' || tag === 'RegExp') return value;
-    if (isReadAsJson(value, kind)) {
-      note('an object with `toJSON`', path);
-      return copy((value as Date).toJSON(), path);
-    }
-    const start = <T>(empty: T): T => {
-      copies.set(value, empty);
-      return empty;
-    };
-    if (kind === 'list') {
-      const list = start<unknown[]>([]);
-      list.length = (value as unknown[]).length;
-      (value as unknown[]).forEach((item, i) => (list[i] = copy(item, pathTo(path, i))));
-      return list;
-    }
-    if (kind === 'Set') {
-      const set = start(new Set());
-      for (const item of value as Set<unknown>) set.add(copy(item, pathTo(path, set.size)));
-      return set;
-    }
-    if (kind === 'Map') {
-      const map = start(new Map());
-      for (const [key, item] of value as Map<unknown, unknown>)
-        map.set(copy(key, pathTo(path, key)), copy(item, pathTo(path, key)));
-      return map;
-    }
-    const record = start(Object.getPrototypeOf(value) === null ? Object.create(null) : {});
-    for (const [name, child] of partsOf(value, kind) as [string, unknown][]) {
-      const item = copy(child, pathTo(path, name));
-      if (!isCode(child)) record[PROTO_NAME.test(name) ? `_${name}` : name] = item;
-    }
-    return record;
-  }
-
-  return copy(root, '');
+/** Describes a value if the encoding loses something of it. Its parts are examined separately. */
+function lossIn(value: unknown): string | undefined {
+  if (!isObject(value)) return isCode(value) ? `a ${typeof value}` : undefined;
+  if (classesOf(value).length > 0 || tagOf(value) === 'Error')
+    return `an instance of ${classNameOf(value) || 'a class'}`;
+  if (hasOtherFields(value)) return 'an object with hidden or extra fields';
+  return kindOf(value) === 'record' ? lossIn(Object.values(value).find(isCode)) : undefined;
 }
 
 /** devalue refuses the name `__proto__`, so it and its longer forms are stored with one more underscore. */
 const PROTO_NAME = /^_*__proto__$/;
 
+function realName(stored: string | number): string | number {
+  return typeof stored === 'string' && PROTO_NAME.test(stored) ? stored.slice(1) : stored;
+}
+
 const REDUCERS = {
   Buffer: (value: unknown) =>
     ArrayBuffer.isView(value) && classNameOf(value) === 'Buffer' && bytesOf(value).slice().buffer,
+  toJSON: (value: unknown) =>
+    isObject(value) && tagOf(value) !== 'Date' && isReadAsJson(value) && [(value as Date).toJSON()],
 };
 
 declare const Buffer: { from(bytes: ArrayBuffer): Uint8Array } | undefined;
@@ -156,24 +124,34 @@ const REVIVERS = {
     if (tagOf(bytes) !== 'ArrayBuffer') throw new Error('a Buffer has no bytes');
     return typeof Buffer === 'undefined' ? new Uint8Array(bytes) : Buffer.from(bytes);
   },
+  toJSON: ([result]: unknown[]) => result,
 };
 
-const WRITING: StringifyOptions = {
-  operations: {
-    /** A view is stored without the rest of its buffer. */
-    viewInfo(view: ArrayBufferView) {
-      const { buffer, byteLength } = bytesOf(view).slice();
-      return { buffer, byteOffset: 0, byteLength, bufferByteLength: byteLength };
-    },
+/** These make devalue write an instance as a record, and a view without the rest of its buffer. */
+const WRITING: Partial<Writing> = {
+  isThenable: () => false,
+  tagOf(value: object) {
+    const isBuiltIn = !['record', 'instance'].includes(kindOf(value));
+    return isBuiltIn || ['Date', 'RegExp'].includes(tagOf(value)) ? tagOf(value) : 'Object';
+  },
+  shapeOf: (value: object) => ({
+    kind: Object.getPrototypeOf(value) === null ? 'null-proto' : 'plain',
+    keys: (partsOf(value) as [string, unknown][])
+      .filter(([, child]) => !isCode(child))
+      .map(([name]) => name.replace(PROTO_NAME, '_$&')),
+  }),
+  get: (value: object, name): unknown => Reflect.get(value, realName(name)),
+  viewInfo(view: ArrayBufferView) {
+    const { buffer, byteLength } = bytesOf(view).slice();
+    return { buffer, byteOffset: 0, byteLength, bufferByteLength: byteLength };
   },
 };
 
 const READING: ParseOptions = {
   operations: {
-    set(target: object, key: string | number, value: unknown) {
-      const name = typeof key === 'string' && PROTO_NAME.test(key) ? key.slice(1) : key;
+    set(target: object, name: string | number, value: unknown) {
       const field = { value, writable: true, enumerable: true, configurable: true };
-      Object.defineProperty(target, name, field);
+      Object.defineProperty(target, realName(name), field);
     },
   },
 };
