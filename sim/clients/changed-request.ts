@@ -7,12 +7,7 @@
  */
 import type { Service } from '../../contract/index.ts';
 import { readingsOf } from '../../lib/values/hidden-content.ts';
-import {
-  inexactPartOf,
-  loadValue,
-  storeValue,
-  type StoredValue,
-} from '../../lib/values/stored-value.ts';
+import { inexactPartOf, loadValue, storeValue } from '../../lib/values/stored-value.ts';
 import { stateKey } from '../../lib/values/value-text.ts';
 import { isObject, kindOf, partsOf, pathTo, tagOf } from '../../lib/values/values.ts';
 import type { Knowledge } from '../node/callers.ts';
@@ -56,12 +51,11 @@ export function choiceFor(
   service: Service,
   draw: Draw,
 ): Choice {
-  if (choices.get(stored)?.service !== service)
-    choices.set(stored, {
-      service,
-      choice: attempt(() => choose(stored, all, service, draw), 'other'),
-    });
-  return choices.get(stored)!.choice;
+  const known = choices.get(stored);
+  if (known?.service === service) return known.choice;
+  const choice = attempt(() => choose(stored, all, service, draw), 'other');
+  choices.set(stored, { service, choice });
+  return choice;
 }
 
 const SAMPLES = 256;
@@ -92,8 +86,8 @@ function choose(
   const kept = then.filter((leaf) => !isRenamed(leaf));
   if (hasGetters(stored, drawn) && isWithin(kept, now)) return 'same';
   // A kind that clients no longer send has fields of its own, and a field that is gone does no harm.
-  const isHarmless = uses.includes('kind') || now.every((leaf) => has(then, leaf));
-  return isUsable && isHarmless ? 'stored' : 'other';
+  const isHarmless = uses.includes('known') || now.every((leaf) => has(then, leaf));
+  return isUsable && isHarmless && !missesField(service, input, drawn) ? 'stored' : 'other';
 }
 
 /** A part of an operation. `field` is its type and its path, without the indices of lists. */
@@ -157,39 +151,48 @@ function hasTodaysFields(leaves: readonly Leaf[], sample: readonly Leaf[][]): bo
 }
 
 const NONSENSE = 'no such name';
-/** A field with more strings than this does not hold the kind of an operation. */
-const MAX_KINDS = 16;
 
 /**
- * Classifies a string that clients no longer send, by putting others in its place. It is `retired` if the model
- * treats it like nonsense, but not today's strings. It is a `kind` if the model knows it, and today's are few.
+ * Classifies a string that clients no longer send, by putting others in its place. It is `known` unless the model
+ * treats it like nonsense. Then it is `retired` if the model knows one of today's strings, and otherwise `data`.
  */
 function useOf(
   { field, value }: Leaf,
   input: unknown,
   sample: readonly Leaf[][],
   service: Service,
-): 'kind' | 'retired' | 'data' {
-  const outcomeWith = (name: string): string => {
-    const renamed: StoredValue = JSON.parse(JSON.stringify(storeValue(input)), (key, each) => {
+): 'known' | 'retired' | 'data' {
+  const outcomeWith = (name: string): string =>
+    outcomeOf(service, input, (key, each) => {
       if (key !== '$devalue') return each === value ? name : each;
       return (each as string).replaceAll(JSON.stringify(value), () => JSON.stringify(name));
     });
-    return attempt(() => stateKey(firstStep(service, loadValue(renamed))), 'an error');
-  };
   const unknown = outcomeWith(NONSENSE);
   const isKnown = (name: string): boolean =>
     outcomeWith(name) !== unknown.replaceAll(NONSENSE, () => JSON.stringify(name).slice(1, -1));
-  const leaves = sample.flat().filter((leaf) => leaf.field === field);
-  const todays = [...new Set(leaves.map((leaf) => leaf.value as string))];
-  if (isKnown(value as string)) return todays.length <= MAX_KINDS ? 'kind' : 'data';
-  return todays.slice(0, MAX_KINDS).some(isKnown) ? 'retired' : 'data';
+  if (isKnown(value as string)) return 'known';
+  const todays = sample.flat().filter((leaf) => leaf.field === field);
+  return todays.some((leaf) => isKnown(leaf.value as string)) ? 'retired' : 'data';
 }
 
-function firstStep(service: Service, input: unknown): unknown {
+/** Whether the model treats `input` differently once it also has the other fields of `drawn`. */
+function missesField(service: Service, input: unknown, drawn: unknown): boolean {
+  if (!isObject(input) || !isObject(drawn) || kindOf(input) !== 'record') return false;
+  return outcomeOf(service, { ...drawn, ...input }) !== outcomeOf(service, input);
+}
+
+/** Applies the model to its initial state and a copy of `input`. `edit` may change the JSON of that copy. */
+function outcomeOf(
+  service: Service,
+  input: unknown,
+  edit?: (key: string, value: unknown) => unknown,
+): string {
+  const copy = loadValue(JSON.parse(JSON.stringify(storeValue(input)), edit) as object);
   const times = { calledMs: -Infinity, answeredMs: Infinity };
   const { initial } = service;
-  return service.nextStates?.(initial, input, undefined, times) ?? service.apply(initial, input);
+  const step = (): unknown =>
+    service.nextStates?.(initial, copy, undefined, times) ?? service.apply(initial, copy);
+  return attempt(() => stateKey(step()), 'an error');
 }
 
 function attempt<T>(call: () => T, otherwise: T): T {

@@ -86,6 +86,22 @@ test('a rewritten file finds its bug after the clients have got another account'
   expect(runSchedule(bank(false, 4), rewritten)).toMatchObject({ verdict: 'pass' });
 });
 
+test('a bank that has dropped an account and renamed a field gets no transfer in the old form', () => {
+  const file = throughFile(bank(false), savedRun('whole balance'));
+  const { request, apply, initial } = bank(false, 2).service;
+  const renamed = {
+    initial,
+    apply: (all, { from, to, cents }) => apply(all, { from, to, amount: cents }),
+    request(turn) {
+      const { from, to, amount } = request(turn);
+      return { from, to, cents: amount + 1 };
+    },
+  };
+  const { inputs, redrawn } = replayed(renamed, file);
+  expect(inputs.filter(({ cents }) => cents === undefined)).toEqual([]);
+  expect(redrawn).toBe(inputs.length);
+});
+
 test.each([
   ['decisions with a heal phase', script(1, true)],
   [
@@ -93,7 +109,7 @@ test.each([
     {
       ...script(),
       decisions: undefined,
-      config: { ...CALM_CONFIG, peers: 1, healAtUs: 2e6, durationUs: 3e6 },
+      config: { ...CALM_CONFIG, peers: 1, healAtUs: 7e6, durationUs: 8e6 },
     },
   ],
 ])('the file of %s holds every operation', (_, schedule) => {
