@@ -25,7 +25,7 @@ import {
 /** Throws RaftSimError E_USAGE if the window is invalid. */
 export function traceOf(recording: Recording, options: ExportOptions = {}): Trace {
   const { from, end } = windowOf(recording, options);
-  const { result, length, peer } = recording;
+  const { result, length, peer, schedule } = recording;
   const isWhole = end === length;
   return {
     header: {
