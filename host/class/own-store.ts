@@ -3,7 +3,7 @@ import type { Command, Hidden, Service, StoreCall } from '../../contract/index.t
 import { argumentsOf } from '../../lib/arguments.ts';
 import { describeValue } from '../../lib/errors.ts';
 import { store, type RegisterInput, type Store } from '../../linearizability/model/register.ts';
-import { builtInRequests } from '../../sim/peer/key-value.ts';
+import { markBuiltIn } from '../../sim/peer/key-value.ts';
 
 /** What `execute` receives by default, and what it must answer. Every written value is unique. */
 export type StoreOperation =
@@ -112,8 +112,7 @@ export function ownStore(options: OwnStoreOptions<Write> = {}): Service<Store, I
       );
     },
   };
-  builtInRequests.add(service.request);
-  return service;
+  return markBuiltIn(service);
 }
 
 function checked(options: OwnStoreOptions<Write>): {

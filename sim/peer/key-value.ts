@@ -22,10 +22,21 @@ export const keyValue: Service<Store, RegisterInput> = {
   lazy: true,
 };
 
+interface Requesting {
+  readonly request: object;
+}
+
 /** The `request` functions of the built-in services. A user's service may borrow one. */
-export const builtInRequests: WeakSet<object> = new WeakSet([keyValue.request]);
+const builtInRequests = new WeakSet<object>();
+
+export function markBuiltIn<T extends Requesting>(service: T): T {
+  builtInRequests.add(service.request);
+  return service;
+}
+
+markBuiltIn(keyValue);
 
 /** Whether the user's code chooses the operations of `service`. */
-export function hasOwnRequest(service: Service | undefined): boolean {
+export function hasOwnRequest(service: Requesting | undefined): boolean {
   return service !== undefined && !builtInRequests.has(service.request);
 }
