@@ -33,7 +33,8 @@ export interface StateContext<S, Remembered = undefined, Replica = unknown> {
   readonly states: ReadonlyMap<PeerId, S>;
   /**
    * The state of the service on `server`, without the simulator's sessions. A class with its own store
-   * passes it to `runtime.applied`. Whenever there is none, a rule that reads this is skipped.
+   * passes it to `runtime.applied`, and the rule gets a plain copy in which Maps and Sets are objects.
+   * Whenever there is none, a rule that reads this is skipped.
    */
   readonly service: Replica;
   readonly memory: Remembered;
