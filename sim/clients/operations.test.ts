@@ -109,7 +109,13 @@ test.each([
     {
       ...script(),
       decisions: undefined,
-      config: { ...CALM_CONFIG, peers: 1, healAtUs: 7e6, durationUs: 8e6 },
+      config: {
+        ...CALM_CONFIG,
+        peers: 1,
+        healAtUs: 2e6,
+        durationUs: 3e6,
+        clients: { ...CALM_CONFIG.clients, readPpm: 0 },
+      },
     },
   ],
 ])('the file of %s holds every operation', (_, schedule) => {
