@@ -32,7 +32,8 @@ function installsSnapshot({ event }: ServerStep): boolean {
   return event.effects.some(({ type }) => type === 'applySnapshot');
 }
 
-function asks(step: ServerStep, id: RequestId): boolean {
+/** Whether a step receives the request `id`. */
+export function asks(step: ServerStep, id: RequestId): boolean {
   const request = requestIn(step);
   return request !== undefined && ('id' in request ? request.id : transferId(request.to)) === id;
 }

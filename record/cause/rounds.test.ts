@@ -111,7 +111,7 @@ describe('requests', () => {
     expect(rounds(run, 'not-read')).toEqual(['request 2', 'request 0']);
   });
 
-  test('those of the named server in its final role count, or else those of a leader', () => {
+  test('those of the named server count, or else those of a leader', () => {
     const run = led()
       .ask(1, READ)
       .heal()
@@ -120,8 +120,8 @@ describe('requests', () => {
       .ask(1, READ)
       .ask(3, READ);
     expect(rounds(run, 'not-read', { server: 3 })).toEqual(['request 5']);
-    expect(rounds(run, 'not-read', { server: 2 })).toEqual(['request 4']);
-    expect(rounds(run.crash(3), 'not-read', { server: 3 })).toEqual(['request 4']);
+    expect(rounds(run, 'not-read', { server: 2 })).toEqual(['request 3']);
+    expect(rounds(led().heal().ask(1, READ), 'not-read', { server: 3 })).toEqual(['request 1']);
   });
 
   test.each([

@@ -6,6 +6,7 @@ import type { Effect, PeerId } from '../../contract/peer.ts';
 import { fieldsOf } from '../../lib/values/raft-fields.ts';
 import type { EventName, RunMessage } from '../recorder/run-event.ts';
 import { traceCalm } from './calm.ts';
+import { asks } from './replies.ts';
 import { scopeOf, timerFamily, type StallScope } from './stall.ts';
 import {
   changesRole,
@@ -51,8 +52,12 @@ class RoundFinder {
   }
 
   find(): Round[] {
-    const { servers, lacksLeader } = this.scope;
-    for (const alike of this.requests().slice(-2)) this.add('request', this.exampleOf(alike));
+    const { servers, lacksLeader, since } = this.scope;
+    const stuck = this.namedRequest();
+    if (stuck !== undefined) this.add('request', stuck);
+    // A request from before the wait may hold up the later ones.
+    if (stuck === undefined || stuck.number < since)
+      for (const alike of this.requests().slice(-2)) this.add('request', this.exampleOf(alike));
     // If no election succeeds, it matters less how the last leader fell.
     const isElection = ['no-leader', 'leader-lost'].includes(this.steps.recording.violation!.code);
     if (!isElection) this.addDisturbance();
@@ -72,15 +77,32 @@ class RoundFinder {
     if (steps.length > Number(isShown)) this.rounds.push({ kind, steps });
   }
 
+  /**
+   * The arrival of the request that the violation names. It may precede the wait, as a read does that accompanies
+   * a membership change. Baselines store identities, so those depend only on the requests of the wait.
+   */
+  private namedRequest(): ServerStep | undefined {
+    const { steps, scope } = this;
+    const { request } = steps.recording.violation!.facts;
+    if (typeof request !== 'string' || steps.isForIdentity) return undefined;
+    return steps.of(scope.asked).findLast((step) => asks(step, request));
+  }
+
   /** The awaited requests, grouped by what became of them. The latest group comes last. */
   private requests(): (readonly ServerStep[])[] {
-    const { since, request, asked } = this.scope;
+    const { since, request, asked, main } = this.scope;
     const all = this.steps.all.filter(
       (step) => step.number >= since && request !== undefined && requestIn(step)?.type === request,
     );
     const role = this.steps.finalView(asked)?.role;
-    const own = all.filter(({ node, before }) => node === asked && before.role === role);
-    const chosen = own.length > 0 ? own : all.filter(({ before }) => before.role === 'leader');
+    const ofAsked = all.filter(({ node }) => node === asked);
+    const own = ofAsked.filter(({ before }) => before.role === role);
+    const ofLeaders = all.filter(({ before }) => before.role === 'leader');
+    // A follower may have changed its role since, and wrong redirections may keep a client from any leader.
+    const choices = this.steps.isForIdentity
+      ? [own, ofLeaders]
+      : [own, asked === main ? [] : ofAsked, ofLeaders, all];
+    const chosen = choices.find(({ length }) => length > 0) ?? [];
     return groupsOf(chosen, shapeOf).toSorted((a, b) => a.at(-1)!.number - b.at(-1)!.number);
   }
 
