@@ -1,5 +1,4 @@
 /** Lays out operations as bars on a timeline, with one lane per client. */
-import { wrap } from '../lib/wrap.ts';
 import { describeOperation, type Model, type Operation } from './model/operation.ts';
 
 /** A bar between two columns. `to` is null if the operation never completed. */
@@ -56,8 +55,9 @@ export function layOutLanes(
 }
 
 /**
- * Draws one line of text per client, such as `client 1  |write 1|     |read -> 2|`. If the bars would take
- * more than `maxWidth` columns, each operation has a line of its own, with its label on the right.
+ * Draws one line of text per client, such as `client 1  |write 1|     |read -> 2|`. If a line would take more
+ * than `maxWidth` columns, each operation has a line of its own, with its whole label on the right. If even the
+ * bare bars leave too little room for those, numbers give the order of the requests and answers.
  */
 export function drawLanes(
   model: Model,
@@ -65,23 +65,35 @@ export function drawLanes(
   maxWidth = Infinity,
 ): readonly string[] {
   const labelled = layOutLanes(model, operations);
-  if (labelled.width <= maxWidth) return drawBars(labelled.lanes, labelled.width);
+  const whole = drawBars(labelled.lanes, labelled.width);
+  if (widthOf(whole) <= maxWidth) return whole;
   const { lanes, width } = layOutLanes({ ...model, describe: () => '-' }, operations);
   const rows = lanes.flatMap(({ process, bars }) => bars.map((bar) => ({ process, bars: [bar] })));
-  const lines = drawBars(rows, width);
-  const column = Math.max(...lines.map(({ length }) => length)) + 2;
-  return rows.flatMap(({ bars }, at) =>
-    wrap(
-      describeOperation(model, bars[0]!.operation),
-      Math.max(MIN_LABEL_WIDTH, maxWidth - width),
-    ).map((text, i) => (i === 0 ? lines[at]! : '').padEnd(column) + text),
-  );
+  const drawn = rows.map(({ bars }) => bars[0]!.operation);
+  const bars = drawBars(rows, width);
+  const heads = widthOf(bars) + MIN_LABEL_WIDTH <= maxWidth ? bars : numberBars(drawn);
+  const column = widthOf(heads) + 2;
+  return drawn.map((each, at) => heads[at]!.padEnd(column) + describeOperation(model, each));
 }
 
-const MIN_LABEL_WIDTH = 30;
+const MIN_LABEL_WIDTH = 24;
+
+function widthOf(lines: readonly string[]): number {
+  return Math.max(...lines.map(({ length }) => length));
+}
+
+/** Returns a line such as `client 1  from 1 to 4` for each operation. */
+function numberBars(operations: readonly Operation[]): string[] {
+  const times = operations.flatMap(({ began, ended }) => [began, ended]).sort((a, b) => a - b);
+  const longest = widthOf(operations.map(({ process }) => process));
+  return operations.map(({ process, began, ended }) => {
+    const end = ended === Infinity ? 'on' : `to ${times.indexOf(ended) + 1}`;
+    return `client ${process.padEnd(longest)}  from ${times.indexOf(began) + 1} ${end}`;
+  });
+}
 
 function drawBars(lanes: readonly Lane[], width: number): string[] {
-  const longest = Math.max(...lanes.map(({ process }) => process.length));
+  const longest = widthOf(lanes.map(({ process }) => process));
   return lanes.map(({ process, bars }) => {
     const line = Array.from({ length: width }, () => ' ');
     const put = (at: number, text: string): void => {

@@ -118,12 +118,21 @@ test('attempts that share a name and overlap are drawn in lanes of their own', (
   ]);
 });
 
-test('a diagram that is too wide loses its labels, so that no line has to wrap', () => {
+test('a diagram that is too wide has each whole label beside its bar', () => {
   expect(
-    drawLanes(plain, [operation('long '.repeat(8), 1, 0, 1), operation('b', 2, 2, 3)], 36),
+    drawLanes(plain, [operation('long '.repeat(8), 1, 0, 1), operation('b', 2, 2, 3)], 44),
   ).toEqual([
-    'client c1  |-|     "long long long long long long',
-    '                   long long " -> 1',
+    'client c1  |-|     "long long long long long long long long " -> 1',
     'client c1     |-|  "b" -> 2',
+  ]);
+});
+
+test('numbers replace bars that would leave no room for the labels', () => {
+  const sequence = Array.from({ length: 30 }, (_, at) => operation('a', at, 10 * at, 10 * at + 5));
+  const lines = drawLanes(plain, [...sequence, operation('b', undefined, 292, Infinity)], 76);
+  expect([lines[0], ...lines.slice(-2)]).toEqual([
+    'client c1  from 1 to 2    "a" -> 0',
+    'client c1  from 59 to 61  "a" -> 29',
+    'client c1  from 60 on     "b" -> unknown',
   ]);
 });

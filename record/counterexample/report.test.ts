@@ -18,13 +18,22 @@ const side = { event: 4, node: 1, text: 'n1 cut', source };
 const row = { event: 4, node: 1, text: 'acts', stack: [], isContext: false };
 const history = { subject: 'the log', rows: [row], isTraced: true };
 
-test('a drawing that is too wide continues below', () => {
-  expect(foldDrawing(['abcdef', '1234'], 3)).toEqual(['abc', '123', '(continued)', 'def', '4']);
+test('a row of a drawing continues below its last column, and no string is divided', () => {
+  const rows = [
+    'a  |-|  {"from":"b, \\" c","to":"ann"} -> \'no funds\'',
+    `b  "${'x '.repeat(15)}"`,
+  ];
+  expect(foldDrawing(rows, 28)).toEqual([
+    'a  |-|  {"from":"b, \\" c",',
+    '        "to":"ann"} ->',
+    "        'no funds'",
+    'b',
+    `"${'x '.repeat(15)}"`,
+  ]);
   expect(violationLines({ ...VIOLATION, drawing: ['-'.repeat(27)] }, 30)).toEqual([
     '  Violation  It broke.',
     '  Rule       It holds. [§1]',
     '    --------------------------',
-    '    (continued)',
     '    -',
   ]);
 });

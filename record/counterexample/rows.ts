@@ -1,7 +1,7 @@
 /** The labelled rows of a report. A passing run needs them too, so this loads no diagnosis. */
 import { printable } from '../../lib/errors.ts';
 import type { ReportNote } from '../../lib/notes.ts';
-import { REPORT_COLUMNS, wrapBelow } from '../../lib/wrap.ts';
+import { REPORT_COLUMNS, wrap, wrapBelow } from '../../lib/wrap.ts';
 import { withoutServers } from '../../sim/check/liveness/liveness.ts';
 import { sentenceOf, type Violation } from '../../sim/check/violation.ts';
 
@@ -53,14 +53,23 @@ export function ruleLines(
   ];
 }
 
-/** Cuts a drawing that is too wide into bands, one below the other, so its rows stay aligned. */
+/** A word or a member of a list, with the spaces before it. A quoted string is never divided. */
+const PIECE = / *(?:(?:"(?:\\.|[^"\\])*"|\B'[^']*'\B|[^ ,])+,?|,)/g;
+
+/**
+ * Continues each row that is too wide directly below its last column. Only a line with a string that fits
+ * nowhere may be wider than `width`.
+ */
 export function foldDrawing(drawing: readonly string[], width: number): string[] {
-  const rows = drawing.map((row) => printable(row));
-  const widest = Math.max(0, ...rows.map((row) => row.length));
-  const lines: string[] = [];
-  for (let at = 0; at < widest; at += width) {
-    if (at > 0) lines.push('(continued)');
-    lines.push(...rows.map((row) => row.slice(at, at + width)));
-  }
-  return lines;
+  return drawing.flatMap((row) => {
+    const lines = [''];
+    let indent = 0;
+    for (const piece of printable(row).match(PIECE) ?? []) {
+      const [line, text] = [lines.at(-1)! + piece, piece.trimStart()];
+      if (piece.startsWith('  ')) indent = line.length - text.length;
+      if (line.length <= width || line === text) lines[lines.length - 1] = line;
+      else lines.push(text.padStart(Math.min(indent + text.length, width)));
+    }
+    return lines.flatMap((line) => (/["']/.test(line) ? line : wrap(line, width)));
+  });
 }
