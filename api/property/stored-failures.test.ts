@@ -132,7 +132,7 @@ test('a file that the user has edited is neither rewritten nor named again', () 
   ]);
 });
 
-test('only the same peer with the same options retries a failure', () => {
+test('only a property with the same options retries a failure, also after its peer is renamed or moved', () => {
   const values = { limit: 7, extra: true };
   const options = failed(withOptions, { peerModule: 'a.ts', servers: 5, options: values });
   expect(schedulesFrom(options.failures)[0].config).toMatchObject({ options: values });
@@ -140,11 +140,11 @@ test('only the same peer with the same options retries a failure', () => {
   const same = [
     {},
     { peerModule: './a.ts' },
+    { peerModule: 'b.ts' },
     { peerModule: undefined },
     { without: ['Log Matching'] },
   ];
   const others = [
-    { peerModule: 'b.ts' },
     { servers: 4 },
     { scenario: 'portfolio' },
     { options: { ...values, limit: 8 } },
@@ -152,7 +152,7 @@ test('only the same peer with the same options retries a failure', () => {
   ];
   const retried = [...same, ...others].filter((it) => retries(withOptions, { ...options, ...it }));
   expect(retried).toEqual(same);
-  expect(retries({ ...withOptions, name: 'other' }, options)).toBe(false);
+  expect(retries({ ...withOptions, name: 'other' }, options)).toBe(true);
 });
 
 ciTest('properties that fail in the same steps keep their own files', () => {

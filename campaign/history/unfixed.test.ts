@@ -1,6 +1,6 @@
 /** Which failures of earlier campaigns a later one must still report. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/peer.ts';
 import { fileOfRun, thisEngine } from '../../project/files/recorded-run.ts';
@@ -78,6 +78,16 @@ test('a failure whose file still fails becomes a regression, once for each bug',
   expect(unfixed(always(PASSING), [past([PASSING, FAILING, FAILING])])).toMatchObject([
     { name: 'of seed calm:2 in an earlier campaign', decisions: TWO_VOTES, isUnfixed: true },
   ]);
+});
+
+test('a failure under another name counts only if its file fails', () => {
+  const results = [FAILING, PASSING].map((file) => past([file], { peer: { name: 'earlier' } }));
+  for (const folder of results.map(({ path }) => dirname(path))) {
+    const path = join(folder, readdirSync(folder)[0]!);
+    const file = JSON.parse(readFileSync(path, 'utf8'));
+    writeFileSync(path, JSON.stringify({ ...file, peer: { name: 'earlier', file: 'gone.ts' } }));
+  }
+  expect(results.map((each) => unfixed(always(FAILING), [each]).length)).toEqual([1, 0]);
 });
 
 test.each([

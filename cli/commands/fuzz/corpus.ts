@@ -1,7 +1,6 @@
 /** Finds the regressions of a campaign or of its merge. */
 import {
   CORPUS_DIRECTORY,
-  isFailedBy,
   readRegressions,
   regressionsFor,
   watchedRegression,
@@ -10,10 +9,11 @@ import {
 import { corpusDigest } from '../../../campaign/kinds/fuzz/definition.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import type { RuleChoice } from '../../../sim/schedule/config.ts';
+import { currentSetup } from '../../../project/config/under-test.ts';
 import { usageError } from '../../options/parse.ts';
 import { plural } from '../../output/format.ts';
 import { foldersCalled, homeOf } from '../../../campaign/failures/stored.ts';
+import { failingStray, isBuiltIn, type Judging } from '../../../campaign/failures/strays.ts';
 
 /** The regressions that a campaign replays before its seeds. */
 export interface Corpus {
@@ -24,19 +24,20 @@ export interface Corpus {
 }
 
 /**
- * Reads the regressions for `scenario` from `directory`, or else from the default directories that exist. The
- * outcome includes what they have found, so a campaign that has started passes their digest as `before`.
+ * Reads the regressions for `scenario` from `directory`, or else from the default directories that exist. They
+ * include any file of another peer that this one fails. The outcome includes what they have found, so a campaign
+ * that has started passes their digest as `before`.
  * Throws RaftSimError if a file is malformed, and E_USAGE if the regressions have changed.
  */
 export function loadCorpus(
   scenario: Scenario,
   directory: string | undefined,
-  rules: RuleChoice = {},
+  spec: Judging,
   before?: string,
 ): Corpus {
   const folders = directory === undefined ? foldersCalled(CORPUS_DIRECTORY) : [directory];
   const found = directory ?? CORPUS_DIRECTORY;
-  const whole = corpusIn(folders, scenario, rules, (folder) => homeOf(folder, found));
+  const whole = corpusIn(folders, scenario, spec, (folder) => homeOf(folder, found));
   if (before === undefined || whole.digest === before) return whole;
   const expected = 'the regressions that the campaign started with';
   throw usageError(`${found} does not hold ${expected}`, {
@@ -49,23 +50,26 @@ export function loadCorpus(
 function corpusIn(
   folders: readonly string[],
   scenario: Scenario,
-  rules: RuleChoice,
+  spec: Judging,
   homeOfFolder: (folder: string) => string,
 ): Corpus {
-  const lists = folders.map((folder) => readRegressions(folder));
-  const all = lists.flat();
-  const named = lists.flatMap((list, at) =>
-    regressionsFor(scenario, list, homeOfFolder(folders[at]!)),
-  );
-  // A file beside the configuration may have been saved from here, so that its path means either module.
-  const doubtful = regressionsFor(scenario, all).filter((each) => !named.includes(each));
-  const own = all.filter(
-    (each) =>
-      named.includes(each) ||
-      (doubtful.includes(each) && isFailedBy(watchedRegression(each, rules), scenario.peer)),
-  );
-  const regressions = own.map((each) => watchedRegression(each, rules));
-  const others = scenario.planted ? [] : all.filter((each) => !own.includes(each));
+  const [regressions, others]: [Regression[], Regression[]] = [[], []];
+  for (const folder of folders) {
+    const home = homeOfFolder(folder);
+    const all = readRegressions(folder);
+    const own = regressionsFor(scenario, all, home);
+    for (const each of all) {
+      const { file, path } = each;
+      // The examples of raft-sim lie in the same project as the regressions of its built-in peers.
+      if (home !== '.' && isBuiltIn(file.peer) && currentSetup().peer !== null) continue;
+      if (own.includes(each)) regressions.push(watchedRegression(each, spec.rules ?? {}));
+      else if (!scenario.planted) {
+        const failing = failingStray(scenario.peer, { ...file, path }, spec, home);
+        if (failing === undefined) others.push(each);
+        else regressions.push({ ...each, file: { ...file, schedule: failing.schedule } });
+      }
+    }
+  }
   return { regressions, digest: corpusDigest(regressions), skipped: describeOthers(others) };
 }
 

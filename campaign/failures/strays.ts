@@ -1,0 +1,72 @@
+/**
+ * A stray is a stored run that names another of the user's peers. It may still be a file of the peer under test,
+ * from before a change of its name or module, and only running it can tell. It counts if it fails. A pass, or a
+ * run that does not apply, says nothing.
+ */
+import type { Peer } from '../../contract/peer.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { configUnderTest } from '../../project/config/under-test.ts';
+import { BUILT_IN } from '../../scenarios/built-in.ts';
+import { isBuiltInPeer } from '../../scenarios/resolve-subject.ts';
+import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
+import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
+import { mayBeChance, type KnownSpec } from './baseline.ts';
+import { retry } from './retry.ts';
+import { findModule, hasOptions, type StoredRun } from './stored.ts';
+
+/** The checks of a campaign, its smallest cluster, and the failures that it tolerates. */
+export interface Judging extends KnownSpec {
+  readonly rules?: RuleChoice | undefined;
+  readonly peersMin?: number;
+}
+
+export function isBuiltIn({ name, file }: PeerOrigin): boolean {
+  return file === undefined && BUILT_IN.some(({ peer }) => peer.name === name);
+}
+
+/**
+ * Returns a stray with the settings in which `peer` fails it, or undefined. The file names its module by a path
+ * from `home`. If that module is gone, it may have become this peer's, so the file's own settings count too.
+ */
+export function failingStray(
+  peer: Peer,
+  file: StoredRun,
+  { rules = {}, peersMin = 1, known, baseline }: Judging,
+  home?: string,
+): StoredRun | undefined {
+  if (isBuiltIn(file.peer) || isBuiltInPeer(peer)) return undefined;
+  const { schedule, expect } = file;
+  const isOrphan = findModule(file.peer.file ?? '.', home) === undefined;
+  const {
+    checks: _checks,
+    with: _with,
+    without: _without,
+    options = {},
+    ...plain
+  } = schedule.config;
+  const shared = Object.entries(options).filter(([name]) => peer.options?.[name]);
+  const kept = hasOptions({ peer }, file, configUnderTest().options ?? {})
+    ? Object.fromEntries(shared)
+    : {};
+  const obeying = Object.keys(kept).length === 0 ? plain : { ...plain, options: kept };
+  return [...(isOrphan ? [schedule.config] : []), obeying]
+    .map((config) => ({ ...file, schedule: { ...schedule, config: withRules(config, rules) } }))
+    .find((tried) => {
+      const result = unlessRefused(() => retry(peer, { files: [tried], known, baseline }))?.run
+        ?.result;
+      if (result?.violation == null) return false;
+      const { property, kind } = result.violation;
+      if (mayBeChance(peer, property, { known, baseline })) return false;
+      // A peer may fail in a new way because it was not made for the operations or the cluster of another.
+      return property === expect?.property || (kind !== 'contract' && plain.peers >= peersMin);
+    });
+}
+
+function unlessRefused<T>(run: () => T): T | undefined {
+  try {
+    return run();
+  } catch (error) {
+    if (error instanceof RaftSimError) return undefined;
+    throw error;
+  }
+}
