@@ -4,7 +4,7 @@
  *
  * Every check throws RaftSimError E_USAGE, naming the function and the argument.
  */
-import { describeValue, didYouMean, RaftSimError } from './errors.ts';
+import { closest, describeValue, didYouMean, RaftSimError } from './errors.ts';
 
 /** The names of all options of type `T`. The compiler rejects a table that omits one. */
 export type OptionNames<T> = Readonly<Record<keyof T, true>>;
@@ -54,6 +54,15 @@ export class Arguments {
       message: `${source}: unknown option ${describeValue(full)}; expected ${expected}`,
       hint: didYouMean(unknown === 'peers' ? 'servers' : unknown, names),
     });
+  }
+
+  /** An object of the user's, which may have any member but a misspelling of one of `optional` that it lacks. */
+  spelt(value: object, optional: readonly string[], path: string): this {
+    const lacking = optional.filter((name) => !(name in value));
+    const wrong = Object.keys(value).find(
+      (key) => !optional.includes(key) && closest(key, lacking),
+    );
+    return wrong === undefined ? this : this.known({ [wrong]: true }, optional, path);
   }
 
   list(path: string, value: unknown): this {

@@ -2,12 +2,20 @@
 import { expect, test } from '@jest/globals';
 import { Cluster, contractCases } from '../api/cluster/index.ts';
 import { checkConformance } from '../api/conformance/index.ts';
-import { emptySchedule, runOfSeed, runs, schedules, simulate } from '../api/property/index.ts';
+import {
+  emptySchedule,
+  runOfSeed,
+  runs,
+  schedules,
+  serviceLaws,
+  simulate,
+} from '../api/property/index.ts';
 import { loadLabPeer, replayRegression } from '../api/regression.ts';
 import { blame, drawSwarm, EVERYTHING, runSchedule } from '../api/simulator.ts';
+import { Session } from '../debugger/session.ts';
 import { runPage } from '../explorer/index.ts';
 import * as host from '../host/index.ts';
-import { createRaftPeer, fuzz, raft, run, withInvariant } from '../index.ts';
+import { createRaftPeer, fuzz, raft, replicaOf, run, withInvariant } from '../index.ts';
 import { goLab, LAB_TESTS, runLab, runLabClass } from '../lab/index.ts';
 import { check, readHistory, register } from '../linearizability/index.ts';
 import { Recording } from '../record/recording.ts';
@@ -56,6 +64,15 @@ test.each([
   ['hashicorpPeer', 'oops', () => host.hashicorpPeer({ oops })],
   ['goroutinePeer', 'oops', () => host.goroutinePeer({ oops })],
   ['goLab', 'oops', () => goLab('.', { oops })],
+  ['inject', 'turn.oops', () => new Session(raft, schedule).inject({ kind: 'heal', oops })],
+  ['its kind', 'turn.kind', () => new Session(raft, schedule).inject({ kind: 'oops' })],
+  ['runUntil', 'direction', () => new Session(raft, schedule).runUntil({ matches() {} }, { oops })],
+  ['replicaOf', 'machine.captures', () => replicaOf({ initial: 0, apply() {}, captures() {} })],
+  [
+    'serviceLaws',
+    'service.replicas',
+    () => serviceLaws({ apply() {}, request() {}, replicas: {} }),
+  ],
   ['runLab', 'oops', () => runLab(LAB_TESTS[0], { peer: raft, seed: 1, oops })],
   ['runLabClass', 'oops', () => runLabClass(LAB_TESTS[0], { make() {}, seed: 1, oops })],
 ])('in %s', async (_, path, call) => {
@@ -83,4 +100,8 @@ test.each([
       message: expect.stringMatching(/'reads'.*'undecided histories'.*'Snapshot Truth'/),
     }),
   );
+});
+
+test('a state machine may have members of its own', () => {
+  expect(() => replicaOf({ initial: 0, apply() {}, name: 'a', transfer() {} })).not.toThrow();
 });

@@ -77,7 +77,9 @@ export function replicaOf<S, I, O>(machine: {
   apply(state: S, input: I): readonly [state: S, output: O];
   capture?(state: S): S;
 }): Replica<unknown, I, O> {
-  argumentsOf('replicaOf').object('machine', machine, 'apply');
+  argumentsOf('replicaOf')
+    .object('machine', machine, 'apply')
+    .spelt(machine, ['initial', 'capture'], 'machine');
   // To the checker, undefined is no answer at all, which would hide a wrong one.
   const apply = (state: S, input: I): readonly [S, O | null] => {
     const [next, output] = machine.apply(state, input);
