@@ -1,11 +1,14 @@
 /** The lab on pure peers that append no-ops or answer late. */
 import { expect, test } from '@jest/globals';
+import { optionalCheckNames } from '../../sim/check/invariants/rules.ts';
 import type { AnyInput, Peer } from '../../contract/index.ts';
 import { createRaftPeer, raft } from '../../raft/index.ts';
 import { layered, type AnyPeer } from '../../test/metamorphic/layer.ts';
 import { lateAnswers } from '../../test/peers/late-answers.ts';
 import { leading } from '../../test/tier.ts';
-import { runLab } from '../run.ts';
+import { invariant } from '../../sim/check/invariant.ts';
+import makeFigure2 from '../examples/figure-2-raft.ts';
+import { runLab, runLabClass } from '../run.ts';
 import { labTestNamed } from '../suite/index.ts';
 import { LAB_RAFT } from './simulated-cluster.ts';
 
@@ -76,7 +79,7 @@ test('skipping no-ops does not hide a commit without a majority', async () => {
     peer,
     seed: 1,
     raft: WITH_NOOP,
-    invariants: [],
+    without: optionalCheckNames(),
   });
   expect(report.failure).toContain('expected no commit of index 4 without a majority');
 });
@@ -98,4 +101,24 @@ test.each([
   const { rpcs } = await reportOf('TestCount2B', raft);
   expect(rpcs).toBeGreaterThan(0);
   expect(await reportOf('TestCount2B', peer)).toMatchObject({ passed: true, rpcs });
+});
+
+test('the option `invariants` adds to the usual checks', async () => {
+  const invariants = [
+    invariant({
+      name: 'Mine',
+      kind: 'local',
+      statement: 'It holds.',
+      source: 'here',
+      breaches: {},
+      onStep: () => null,
+    }),
+  ];
+  const [first, options] = [labTestNamed('TestInitialElection2A')!, { seed: 1, invariants }];
+  const pure = await runLab(first, { peer: raft, ...options });
+  const made = await runLabClass(first, { make: makeFigure2, ...options });
+  for (const { checkCounts } of [pure, made])
+    expect(Object.keys(checkCounts.evaluations)).toEqual(
+      expect.arrayContaining(['Mine', 'Election Safety', 'Vote Once']),
+    );
 });

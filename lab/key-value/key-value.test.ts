@@ -1,5 +1,6 @@
 /** The key/value tests on the built-in Raft and on a lab-style one, and the bugs that they find. */
 import { describe, expect, test } from '@jest/globals';
+import { optionalCheckNames } from '../../sim/check/invariants/rules.ts';
 import { raft } from '../../raft/index.ts';
 import { CATALOGUE } from '../../scenarios/bugs/index.ts';
 import { leading, sized } from '../../test/tier.ts';
@@ -73,14 +74,13 @@ ciTest.each(TESTS)('%s finds a planted bug without the invariants', async (name,
   const { report } = await runLab(each, {
     peer,
     seed: { high: 0, low: 1 },
-    invariants: [],
-    without: ['Accepted Entries'],
+    without: optionalCheckNames(),
   });
   expect(report.failure).toMatch(/^expected /);
 });
 
 ciTest('a Raft that stores nothing fails', async () => {
-  const options = { make: makeFigure2, seed: { high: 0, low: 1 }, invariants: [] };
+  const options = { make: makeFigure2, seed: { high: 0, low: 1 }, without: optionalCheckNames() };
   const { report } = await runLabClass(labTestNamed('TestPersistOneClient3A')!, options);
   expect(report.failure).toMatch(/^expected /);
 });

@@ -1,5 +1,6 @@
 /** The lab's tests can fail: each detects the bugs it is meant for, by its own checks. */
 import { expect, test } from '@jest/globals';
+import { optionalCheckNames } from '../../sim/check/invariants/rules.ts';
 import { runLab, type LabRun } from '../../lab/run.ts';
 import { LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
 import { raft } from '../../raft/index.ts';
@@ -14,8 +15,7 @@ function judgedByLab(name: string, low: number, peer: Peer): Promise<LabRun> {
   return runLab(labTestNamed(name)!, {
     peer,
     seed: { high: 0, low },
-    invariants: [],
-    without: ['Accepted Entries'],
+    without: optionalCheckNames(),
   });
 }
 
