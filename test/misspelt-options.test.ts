@@ -18,6 +18,7 @@ import * as host from '../host/index.ts';
 import { createRaftPeer, fuzz, raft, replicaOf, run, withInvariant } from '../index.ts';
 import { goLab, LAB_TESTS, runLab, runLabClass } from '../lab/index.ts';
 import { check, readHistory, register } from '../linearizability/index.ts';
+import { diff } from '../record/diff.ts';
 import { Recording } from '../record/recording.ts';
 
 const schedule = emptySchedule();
@@ -64,6 +65,7 @@ test.each([
   ['hashicorpPeer', 'oops', () => host.hashicorpPeer({ oops })],
   ['goroutinePeer', 'oops', () => host.goroutinePeer({ oops })],
   ['goLab', 'oops', () => goLab('.', { oops })],
+  ['diff', 'oops', () => diff(1, 2, { oops })],
   ['inject', 'turn.oops', () => new Session(raft, schedule).inject({ kind: 'heal', oops })],
   ['its kind', 'turn.kind', () => new Session(raft, schedule).inject({ kind: 'oops' })],
   ['runUntil', 'direction', () => new Session(raft, schedule).runUntil({ matches() {} }, { oops })],
