@@ -1,4 +1,5 @@
 /** Generates docs/reference/api.md from the package's declarations. tools/api-page.ts calls it. */
+import { relative, resolve, sep } from 'node:path';
 import { table } from './reference.ts';
 
 /** Each task, with its guide and the one export to use. */
@@ -58,9 +59,16 @@ const HEAD = `# Library API
 
 <!-- npm run docs:api generates this page from tools/api-reference.ts and the declarations. -->`;
 
-const CONVENTIONS = `This page declares the recommended exports of each entry point, and names the others. A release may change or remove an export, and the [changelog](../../CHANGELOG.md) then gives the upgrade step. \`raft-sim\` also re-exports all of \`raft-sim/raft\` and \`raft-sim/sim\`.
+const CONVENTIONS = `This page declares the recommended exports of each entry point and [the types that they use](#other-types), and names the other exports. A release may change or remove an export, and the [changelog](../../CHANGELOG.md) then gives the upgrade step. \`raft-sim\` also re-exports all of \`raft-sim/raft\` and \`raft-sim/sim\`.
 
 A seed is an integer from 0 to 2^64-1, given as a number, a bigint or a decimal string. \`run\` and \`fuzz\` also take one with its scenario, such as \`'chaos:42'\`. A seed gives the same run only within one release, whereas a saved file [lasts for all](formats.md#versions). An invalid argument throws [\`RaftSimError\`](errors.md), except in the helpers that a peer calls in every step.`;
+
+const OTHER_TYPES = `## Other types
+
+The declarations above use these. Your editor shows their comments, and the types that they use in turn. You can import those that an entry point lists under "Other exports".`;
+
+/** The page must stay short, so it only names the file of a class, or of a type that has more characters than this. */
+const MAX_TYPE_LENGTH = 400;
 
 /** The parts of the compiler's API that are used here. API Extractor bundles its own compiler, without types. */
 export interface Program {
@@ -70,7 +78,7 @@ export interface Program {
     file: object,
   ): readonly { readonly messageText: string | { readonly messageText: string } }[];
   getTypeChecker(): {
-    getSymbolAtLocation(node: SyntaxNode): CompilerSymbol;
+    getSymbolAtLocation(node: SyntaxNode): CompilerSymbol | undefined;
     getExportsOfModule(module: CompilerSymbol): readonly CompilerSymbol[];
     getAliasedSymbol(alias: CompilerSymbol): CompilerSymbol;
   };
@@ -85,10 +93,20 @@ interface CompilerSymbol {
 interface SyntaxNode {
   readonly parent?: SyntaxNode;
   readonly jsDoc?: readonly SyntaxNode[];
+  /** Only a file has a name, and only a list of variables has declarations. */
+  readonly fileName?: string;
+  readonly declarations?: readonly SyntaxNode[];
+  /** These four hold the name that is used in `T`, `typeof T`, `import('file').T` and `extends T`. */
+  readonly typeName?: SyntaxNode;
+  readonly exprName?: SyntaxNode;
+  readonly qualifier?: SyntaxNode;
+  readonly expression?: SyntaxNode;
+  forEachChild(visit: (child: SyntaxNode) => void): void;
   getText(): string;
 }
 
-/** This is the compiler's `SymbolFlags.Alias`. */
+/** These are the compiler's `SymbolFlags`. */
+const CLASS = 1 << 5;
 const ALIAS = 1 << 21;
 
 /**
@@ -99,15 +117,25 @@ export function printReference(program: Program, entries: ReadonlyMap<string, st
   const checker = program.getTypeChecker();
   const exportsOf = (entry: string): readonly CompilerSymbol[] =>
     checker.getExportsOfModule(
-      checker.getSymbolAtLocation(program.getSourceFile(entries.get(entry)!)),
+      checker.getSymbolAtLocation(program.getSourceFile(entries.get(entry)!))!,
     );
+  const original = (symbol: CompilerSymbol): CompilerSymbol =>
+    symbol.flags & ALIAS ? checker.getAliasedSymbol(symbol) : symbol;
+  const usedIn = (node: SyntaxNode): CompilerSymbol[] => {
+    const name = node.typeName ?? node.exprName ?? node.qualifier ?? node.expression;
+    const found = name && checker.getSymbolAtLocation(name);
+    const used = found ? [original(found)] : [];
+    node.forEachChild((child) => void used.push(...usedIn(child)));
+    return used;
+  };
+  const declared: CompilerSymbol[] = [];
   const sections = Object.entries(RECOMMENDED).flatMap(([entry, names]) => {
     const exported = exportsOf(entry);
     const items = names.split(' ').map((name) => {
       const symbol = exported.find((each) => each.name === name);
       if (symbol === undefined) throw new Error(`${entry} does not export ${name}`);
-      const { declarations } = symbol.flags & ALIAS ? checker.getAliasedSymbol(symbol) : symbol;
-      const code = declarations.map(printDeclaration).join('\n');
+      declared.push(original(symbol));
+      const code = original(symbol).declarations.map(printDeclaration).join('\n');
       if (!code.includes('/**')) throw new Error(`${name} of ${entry} needs a doc comment`);
       return `### \`${name}\`\n\n\`\`\`ts\n${code}\n\`\`\``;
     });
@@ -116,7 +144,35 @@ export function printReference(program: Program, entries: ReadonlyMap<string, st
     const others = exported.filter(({ name }) => !listed.has(name)).map(({ name }) => name);
     return [`## \`${entry}\``, ...printOthers(others), ...items];
   });
-  return [HEAD, printTasks(), CONVENTIONS, ...sections].join('\n\n');
+  const used = new Set(declared.flatMap(({ declarations }) => declarations.flatMap(usedIn)));
+  const types = [...used].filter((each) => fileOf(each) !== undefined && !declared.includes(each));
+  return [HEAD, printTasks(), CONVENTIONS, ...sections, printTypes(types, declared)].join('\n\n');
+}
+
+/** The file of the package that declares `symbol` at its top level. A type parameter has none. */
+function fileOf({ declarations }: CompilerSymbol): string | undefined {
+  const node = declarations[0];
+  const file = (node?.parent?.declarations ? node.parent.parent : node)?.parent?.fileName;
+  return resolve(file ?? '').startsWith(resolve('dist') + sep) ? relative('.', file!) : undefined;
+}
+
+/** Prints the `types` that the `declared` exports use, without their comments. */
+function printTypes(types: readonly CompilerSymbol[], declared: readonly CompilerSymbol[]): string {
+  const [short, long]: [string[], string[]] = [[], []];
+  for (const type of types.toSorted((a, b) => a.name.localeCompare(b.name, 'en'))) {
+    const whole = type.declarations.map(printDeclaration).join('\n');
+    const code = whole.replaceAll(/^ *\/\*\*[^]*?\*\/\n/gm, '');
+    const isAmbiguous = [...declared, ...types].some((it) => it !== type && it.name === type.name);
+    if (code.length > MAX_TYPE_LENGTH || type.flags & CLASS)
+      long.push(`\`${type.name}\` in \`${fileOf(type)}\``);
+    else short.push(isAmbiguous ? `// In ${fileOf(type)}:\n${code}` : code);
+  }
+  const block = `\`\`\`ts\n${short.join('\n')}\n\`\`\``;
+  return [
+    OTHER_TYPES,
+    block,
+    `The classes and the longer types are in the files of the package: ${long.join(', ')}.`,
+  ].join('\n\n');
 }
 
 function printOthers(names: readonly string[]): string[] {
