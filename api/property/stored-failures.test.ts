@@ -212,11 +212,14 @@ ciTest('a file that passes without reaching its violation is named', () => {
   const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
   check(runs(raft, options), { numRuns: 2 });
   expect(warn).not.toHaveBeenCalled();
-  writeFileSync(path, readFileSync(path, 'utf8').replace('RequestVote t1', 'RequestVote t5'));
+  // No server enters term 5, so the run departs from the file at its first decision.
+  writeFileSync(path, readFileSync(path, 'utf8').replaceAll('"term":1', '"term":5'));
   expect(check(runs(raft, options), { numRuns: 2 }).failed).toBe(false);
   expect(warn.mock.calls).toEqual([
     [
-      expect.stringContaining(`${path} may no longer test Vote Once: only 2 of 3 decisions`),
+      expect.stringContaining(
+        `${path} may no longer test Vote Once: its run departs from the file`,
+      ),
       expect.objectContaining({ code: 'RAFT_SIM_STALE' }),
     ],
   ]);

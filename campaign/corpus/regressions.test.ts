@@ -102,14 +102,12 @@ describe('in a test', () => {
     expect(replayRegression(new URL(`file://${path}`), raft).outcome).toBe('pass');
   });
 
-  ciTest('a timer that the peer does not have is no pass', () => {
+  ciTest('a timer that the peer does not have is replaced', () => {
     const path = join(directory, 'x.json');
     writeFileSync(path, text.replace('"timer":"election"', '"timer":"gone"'));
+    expect(replayRegression(path).violation?.property).toBe('Vote Once');
     const { outcome, inapplicable } = replayRegression(path, raft);
-    expect([outcome, inapplicable.length]).toEqual([
-      'the schedule no longer applies: the peer has no timer "gone"',
-      2,
-    ]);
+    expect([outcome, inapplicable]).toEqual(['pass', []]);
   });
 
   test('reaching a limit does not count as a pass', () => {

@@ -27,13 +27,14 @@ export function adaptFile(
 ): AdaptedRuns {
   const earlier = known.get(schedule);
   if (earlier?.peer === peer) return earlier.runs;
-  const recorded = { schedule, facts, property: expect!.property! };
+  const isContract = expect!.kind === 'contract';
+  const recorded = { schedule, facts, property: expect!.property!, isContract };
   const runs = unobserved((): AdaptedRuns => {
     const passing: Adaptation[] = [];
     for (const each of schedule.decisions ? adaptations(peer, recorded, beforeRun) : []) {
       const failing = withOtherTimings(each.schedule, expect!).find((run) => {
         beforeRun();
-        return runSchedule(peer, run, { strict: expect!.kind === 'contract' }).verdict !== 'pass';
+        return runSchedule(peer, run, { strict: isContract }).verdict !== 'pass';
       });
       if (failing !== undefined) return { failing, passing };
       passing.push(each);

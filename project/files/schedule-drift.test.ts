@@ -6,6 +6,7 @@ import { Cluster } from '../../api/cluster/index.ts';
 import { schedulesFrom, simulate } from '../../api/property/index.ts';
 import { replayRegression } from '../../api/regression.ts';
 import { raft } from '../../raft/index.ts';
+import { describeDecision } from '../../record/format/events.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { printScheduleFile, type ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
@@ -43,12 +44,14 @@ function warningOf(file: ScheduleFile): string | null {
 }
 
 const OTHER = { says: 'another message' };
-const WARNING = `saved.json may be stale: only ${decisions.length - 1} of ${decisions.length} decisions applied as recorded, so it may no longer test Vote Once. If it also passes with the bug put back, save a new failure. Otherwise, \`save --force\` under the same name accepts this drift.`;
+const warningAt = (decision: Decision): string =>
+  `saved.json may be stale: its run departs from the file at decision ${decisions.indexOf(decision) + 1} (${describeDecision(decision)}) of ${decisions.length}, so it may no longer test Vote Once. If it also passes with the bug put back, save a new failure. Otherwise, \`save --force\` under the same name accepts this drift.`;
+const WARNING = warningAt(voteReply);
 
 test.each([
   ['an earlier reply', voteReply, WARNING],
-  ['the last request', lastRequest, WARNING],
-  ['a reply before a timeout', deliveries.at(-3)!, WARNING],
+  ['the last request', lastRequest, warningAt(lastRequest)],
+  ['a reply before a timeout', deliveries.at(-3)!, warningAt(deliveries.at(-3)!)],
   ['the final reply', lastReply, null],
 ])('a difference in %s', (_, decision, warning) => {
   expect(warningOf(recordedWith(decision, OTHER))).toBe(warning);

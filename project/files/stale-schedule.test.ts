@@ -9,7 +9,7 @@ import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
 import { modernPeer } from '../../scenarios/modern.ts';
 import { ownRaft } from '../../scenarios/subject.ts';
 import { fileOfBug } from '../../test/marked-bugs.ts';
-import { withRenamedMessages, withRenamedTimer } from '../../test/peers/renamed.ts';
+import { withRenamedMessages } from '../../test/peers/renamed.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -97,20 +97,15 @@ describe('with a made-up peer', () => {
   };
 
   const [A, GO] = [timeout(1, 'a'), deliver('Go', 1, 2)];
-  const [ADAPTED, OTHER_RUNS] = ['takes other steps, and still', 'other runs still violate'];
+  const [ADAPTED, OTHER_RUNS] = ['still fails when it is adapted', 'other runs still violate'];
 
   /** n1 sends `Go` at one timeout in `period`. */
   const every = (period: number): Script => ({
     a: (nth, { id }) => [set('a'), ...(id === 1 && nth % period === 0 ? [send('Go', 2)] : [])],
   });
 
-  ciTest('a timeout is added up to four times for one decision', () => {
-    expect(why(every(5), decided([A, GO]))).toMatch(ADAPTED);
-    expect(why(every(6), decided([A, GO]))).toMatch(OTHER_RUNS);
-  });
-
-  test('no timeout is added for a server that had none', () => {
-    expect(why(every(1), decided([timeout(2, 'a'), GO]))).toMatch(OTHER_RUNS);
+  test('a timer is fired until its server sends', () => {
+    expect(why(every(6), decided([A, GO]))).toMatch(ADAPTED);
   });
 
   test('a timeout is added for a later timer', () => {
@@ -147,14 +142,6 @@ describe('with a made-up peer', () => {
     expect(why(script, decided([A, GO, crash(2)]))).toMatch(ADAPTED);
   });
 
-  ciTest('the search for added steps gives up after 60', () => {
-    const pairs = Array.from({ length: 60 }, (_, at) => [A, deliver('Go', 1, 2, at + 1)]);
-    // Generated runs have more servers, and end at once.
-    const Go = (nth, { peers }) => (nth === 60 || peers.length > 2 ? fail() : []);
-    const schedule = withConfig(decided(pairs.flat()), { peers: 2 });
-    expect(why({ ...every(2), Go }, schedule)).toMatch(OTHER_RUNS);
-  });
-
   test('the violation is looked for in 20 generated runs', () => {
     const runs = new Set();
     // The schedule itself fires no timer, and each generated run ends at its first.
@@ -162,20 +149,9 @@ describe('with a made-up peer', () => {
     expect(runs.size).toBe(20);
   });
 
-  test('a violation of another check does not make a pass stale', () => {
-    expect(why(every(2), decided([A, GO]), 'Vote Once')).toBe('');
-  });
-
-  ciTest('a message is in use if only the schedule itself sends it', () => {
-    const script = { a: (_, { peers }) => (peers.length === 2 ? [send('Go', 2)] : fail()) };
-    expect(why(script, withConfig(decided([GO, A]), { peers: 2 }), 'Vote Once')).toBe('');
-  });
-
-  ciTest('a timer is not in use if it is only cancelled', () => {
-    const cancel = { type: 'cancelTimer', timer: 'b' };
-    const script = { a: (_, { peers }) => (peers.length === 2 ? [cancel] : fail()) };
-    const schedule = withConfig(decided([A, timeout(1, 'b')]), { peers: 2 });
-    expect(why(script, schedule)).toMatch('the peer has no timer "b"');
+  test('a violation of another check counts in the adapted run, but not in other runs', () => {
+    expect(why(every(2), decided([A, GO]), 'Vote Once')).toMatch(ADAPTED);
+    expect(why(every(2), decided([A]), 'Vote Once')).toBe('');
   });
 
   test('a schedule without decisions can pass', () => {
@@ -201,29 +177,7 @@ test.each(leading(PLANTED_BUGS, 4, 6))(
   },
 );
 
-ciTest.each(leading(PLANTED_BUGS, 1, 3))(
-  '$name does not pass after a renaming',
-  ({ name, peer }) => {
-    const { decisions } = readSchedule(fileOfBug(name)).file.schedule;
-    const kinds = new Set(decisions!.flatMap((each) => (each.do === 'deliver' ? each.kind : [])));
-    const timers = new Set(decisions!.flatMap((each) => (each.do === 'timeout' ? each.timer : [])));
-    const renamed = [
-      withRenamedMessages(peer),
-      ...[...kinds].map((kind) => withRenamedMessages(peer, kind)),
-      ...[...timers].map((timer) => withRenamedTimer(peer, timer)),
-    ];
-    for (const each of renamed) expect(outcome(name, each)).toMatch(/^violation|no longer applies/);
-  },
-);
-
 const doubleVote = createRaftPeer({ mayVoteFor: () => true });
-
-ciTest('the outcome names what was renamed', () => {
-  expect(outcome('double-vote', withRenamedTimer(doubleVote, 'election'))).toBe(
-    'the schedule no longer applies: the peer has no timer "election"',
-  );
-  expect(outcome('double-vote', withRenamedMessages(doubleVote))).toMatch(/no message "Request/);
-});
 
 /** Campaigns only at every second election timeout, so the saved timeouts start no election. */
 function hesitant(peer: Peer): Peer {
@@ -240,7 +194,7 @@ function hesitant(peer: Peer): Peer {
 }
 
 test('new steps that make the schedule miss the bug are added to it', () => {
-  expect(outcome('double-vote', hesitant(doubleVote))).toMatch(/other steps, and still violates/);
+  expect(outcome('double-vote', hesitant(doubleVote))).toMatch(/^violation of Election Safety/);
   expect(outcome('double-vote', hesitant(raft))).toBe('pass');
 });
 
@@ -283,10 +237,10 @@ test('a check that the peer no longer allows cannot pass', () => {
   );
 });
 
-test('a saved example of a property cannot pass by missing its bug', () => {
+test('a saved example of a property is adapted too', () => {
   const [schedule] = schedulesFrom(fileOfBug('double-vote'));
   expect(() => expectSafe(simulate(withRenamedMessages(doubleVote), schedule!))).toThrow(
-    'no longer applies',
+    'Election Safety violated',
   );
   expect(() => expectSafe(simulate(raft, schedule!))).not.toThrow();
 });
@@ -319,28 +273,6 @@ test('a pass is stale if its check did not run, and a failure or a file without 
   });
 });
 
-/** Why the file of a planted bug would be stale if its run had passed and skipped these decisions. */
-function whyAfterSkipping(bug: string, ...skipped: object[]): string {
-  const { file, scenario } = readSchedule(fileOfBug(bug));
-  const checks = [{ name: file.expect!.property, status: 'evaluated' }];
-  const inapplicable = skipped.map((decision) => ({ decision, reason: {} }));
-  return whyStale(scenario.peer, file, { verdict: 'pass', checks, inapplicable } as never).join();
-}
-
-test('a message that the peer does not declare is named before any timer is looked for', () => {
-  const skipped = [
-    { do: 'timeout', timer: 'gone' },
-    { do: 'deliver', kind: 'Gone' },
-  ];
-  expect(whyAfterSkipping('double-vote', ...skipped)).toMatch('the peer has no message "Gone"');
-});
-
-test('an adapted schedule keeps its heal phase, in which a failure to recover shows', () => {
-  expect(whyAfterSkipping('identical-timeouts', { do: 'persist' })).toMatch(
-    'other steps, and still violates Liveness After Heal',
-  );
-});
-
 test('a pass is stale if the peer does not handle one of its inputs', () => {
   const { file } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');
   const reason = { code: 'not-handled', node: 1, input: 'read' } as never;
@@ -361,6 +293,6 @@ test('a new timer that makes the schedule miss the bug is fired', () => {
     return { state, effects: [{ type: 'setTimer', timer: 'later', minUs: 1_000, maxUs: 2_000 }] };
   };
   expect(replayRegression(savedFrom({}), { ...doubleVote, step }).outcome).toMatch(
-    /other steps, and still violates/,
+    /^violation of Vote Once/,
   );
 });

@@ -11,7 +11,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Script } from '../scripted-scheduler.ts';
 import { Follower } from './follower.ts';
-import { byCost, Goal, type Attempt, type Move, type Outcome } from './goal.ts';
+import { byCost, Goal, type Attempt, type Manner, type Move, type Outcome } from './goal.ts';
 
 /** The most runs in the search for one decision. */
 const MAX_TRIALS = 40;
@@ -25,6 +25,8 @@ export interface Recorded {
   readonly facts?: RunFacts | undefined;
   /** The check that the run has violated. */
   readonly property: string;
+  /** Whether that is a contract. Every exception violates the same one, so further steps may find unrelated ones. */
+  readonly isContract: boolean;
 }
 
 export interface Adaptation {
@@ -35,19 +37,21 @@ export interface Adaptation {
   readonly violation: Violation | null;
 }
 
-/**
- * Yields one or two adaptations. In the first, a new timer that defers work fires at once, as if the peer did
- * not batch. The recorded run may have left such a timer waiting on purpose, so the second does not do that.
- * `beforeRun` is called before each run, for a watchdog.
- */
+/** Yields up to three adaptations, the likeliest first. `beforeRun` is called before each run, for a watchdog. */
 export function* adaptations(
   peer: Peer,
   recorded: Recorded,
   beforeRun: () => void,
 ): Generator<Adaptation> {
-  const eager = new Adapter(peer, recorded, true, beforeRun);
-  yield eager.adapt();
-  if (eager.hasFlushed) yield new Adapter(peer, recorded, false, beforeRun).adapt();
+  const adapter = (manner: Manner): Adapter => new Adapter(peer, recorded, manner, beforeRun);
+  const eager = adapter({ flushes: true, insists: false });
+  const first = eager.adapt();
+  yield first;
+  // The recorded run may have left work waiting on purpose.
+  if (eager.hasFlushed) yield adapter({ flushes: false, insists: false }).adapt();
+  // Without facts, nothing shows that a timeout has done less than it did.
+  if (recorded.facts === undefined && first.outcomes.some(({ isAsRecorded }) => !isAsRecorded))
+    yield adapter({ flushes: true, insists: true }).adapt();
 }
 
 class Adapter {
@@ -61,11 +65,11 @@ class Adapter {
   private fruitless = 0;
   private executed = 0;
 
-  constructor(peer: Peer, recorded: Recorded, flushes: boolean, beforeRun: () => void) {
+  constructor(peer: Peer, recorded: Recorded, manner: Manner, beforeRun: () => void) {
     this.peer = peer;
     this.recorded = recorded;
     this.beforeRun = beforeRun;
-    this.goals = Goal.listOf(recorded.schedule.decisions!, recorded.facts, flushes);
+    this.goals = Goal.listOf(recorded.schedule.decisions!, recorded.facts, manner);
   }
 
   get hasFlushed(): boolean {
@@ -116,8 +120,10 @@ class Adapter {
           // The last decision has violated a check, and the peer may now put that off by a step.
           const isLast = goal === this.goals.at(-1);
           const maySearch = this.fruitless < MAX_FRUITLESS && this.executed < MAX_EXECUTED;
-          if (maySearch && (isLast || plain.cost.some(Boolean)))
-            return void (stuck = [start, plain]);
+          const isOpen = isLast
+            ? !this.recorded.isContract || !plain.taken
+            : plain.cost.some(Boolean);
+          if (maySearch && isOpen) return void (stuck = [start, plain]);
           this.adopt(plain);
         }
       }.bind(this),

@@ -49,13 +49,20 @@ export interface Outcome {
   readonly isAsRecorded: boolean;
 }
 
+/** The choices that a file does not settle, so that each needs an adaptation of its own. */
+export interface Manner {
+  /** Whether a new timer that defers work fires at once, as if the peer did not batch. */
+  readonly flushes: boolean;
+  /** Whether each recorded timer is fired until its server acts. */
+  readonly insists: boolean;
+}
+
 /** What the goals of one adaptation share. */
-interface Course {
+interface Course extends Manner {
   /** The kinds and timers that the file names. */
   readonly names: ReadonlySet<string>;
   /** The guesses and differences that no search could avoid. They are taken for the peer's new ways. */
   readonly accepted: Set<string>;
-  readonly flushes: boolean;
   hasFlushed: boolean;
 }
 
@@ -112,10 +119,10 @@ export class Goal {
   static listOf(
     decisions: readonly Decision[],
     facts: RunFacts | undefined,
-    flushes: boolean,
+    manner: Manner,
   ): Goal[] {
     const names = new Set(decisions.map(nameOf));
-    const course = { names, accepted: new Set<string>(), flushes, hasFlushed: false };
+    const course = { ...manner, names, accepted: new Set<string>(), hasFlushed: false };
     let last: Goal | undefined;
     return decisions.map((each) => (last = new Goal(course, each, facts?.get(each) ?? {}, last)));
   }
@@ -126,6 +133,8 @@ export class Goal {
 
   *attempt(run: Follower, from: Attempt, move: Move): Generator<Decision, Attempt, void> {
     if (typeof move === 'function') yield* move(run);
+    else if (this.course.insists && move.decision.do === 'timeout')
+      yield* run.expire(move.decision);
     else yield this.timed(run, move.decision);
     const taken = typeof move === 'function' ? from.taken : move;
     for (const id of this.involved) yield* this.settle(run, id, taken !== null);

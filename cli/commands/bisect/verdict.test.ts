@@ -26,6 +26,6 @@ test.each(leading(PLANTED_BUGS, 2, 6))(
 );
 
 ciTest('a schedule of another protocol is inconclusive', () => {
-  expect(verdict('pre-vote-counted', raft)).toMatch(/^skip: .* no message "PreVote"$/);
+  expect(verdict('pre-vote-counted', raft)).toMatch(/^skip: only 2 of 8 decisions apply/);
   expect(verdict('double-vote', modernRaft)).toBe('skip: only 2 of 6 decisions apply');
 });

@@ -74,14 +74,11 @@ test('a corpus that passes has a line, and is no substitute for seeds (exit code
   );
 });
 
-ciTest(
-  'a regression that misses its bug does not pass, and its skipped decisions are counted',
-  async () => {
-    const { text } = await replay({ ...chaos, peer: withRenamedTimer(canary.peer, 'election') });
-    expect(text).toMatch(/of which 0 pass; \d+ of \d+ decisions no longer apply/);
-    expect(text).toContain('two-votes-in-a-term: the schedule no longer applies');
-  },
-);
+ciTest('a regression that is adapted to its bug is reported as a violation', async () => {
+  const { text } = await replay({ ...chaos, peer: withRenamedTimer(canary.peer, 'election') });
+  expect(text).toContain('VIOLATION of Vote Once (local) in regression two-votes-in-a-term');
+  expect(text).not.toContain('the schedule no longer applies');
+});
 
 test('an error that ends the round is reported with its exit code', async () => {
   let steps = 0;

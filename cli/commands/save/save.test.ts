@@ -15,6 +15,7 @@ import { replayRegression } from '../../../api/regression.ts';
 import { regressionTest } from '../../../campaign/corpus/test-file.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { parseSeed } from '../../../sim/random/choose.ts';
+import { withOperations } from '../../../sim/schedule/operation.ts';
 import type { Decision } from '../../../sim/schedule/decision.ts';
 import {
   parseScheduleFile,
@@ -95,7 +96,11 @@ describe('raft-sim save', () => {
     const { code, out } = await save(write('x.json', bare), 'two-votes');
     expect(code).toBe(0);
     expect(out).toContain('Violation  n1 voted for n2 in term 1 after it had voted for n1.');
-    expect(parsed(join(corpus, 'two-votes.json'))).toEqual({ ...file, engine: thisEngine() });
+    expect(parsed(join(corpus, 'two-votes.json'))).toEqual({
+      ...file,
+      engine: thisEngine(),
+      facts: expect.any(Map),
+    });
   });
 
   test('keeps the recorded outcome of a bug that is already fixed', async () => {
@@ -103,7 +108,10 @@ describe('raft-sim save', () => {
     const { code, out } = await save(source, 'figure-8');
     expect(code).toBe(0);
     expect(out).toContain('the test passes: the bug is fixed already');
-    expect(parsed(join(corpus, 'figure-8.json'))).toEqual(parsed(source));
+    const [before, after] = [parsed(source), parsed(join(corpus, 'figure-8.json'))];
+    const { operations } = after.schedule.config;
+    expect(operations).toMatchObject([{ name: 'c1.1' }]);
+    expect(after).toEqual({ ...before, schedule: withOperations(before.schedule, operations) });
   });
 
   test('accepts a trace', async () => {

@@ -1,0 +1,161 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { replayRegression } from '../../api/regression.ts';
+import { saveRegression } from '../../campaign/corpus/save.ts';
+import type { Peer } from '../../contract/peer.ts';
+import { modernRaft, raft } from '../../raft/index.ts';
+import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
+import { resolvePeer } from '../../scenarios/resolve-subject.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { hideWarnings } from '../../test/expected-warnings.ts';
+import { fileOfBug } from '../../test/marked-bugs.ts';
+import { bank } from '../../test/peers/bank.ts';
+import { REFACTORINGS } from '../../test/peers/refactored.ts';
+import { savedRun } from '../../test/peers/saved.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { leading } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
+import { readSchedule } from './read-schedule.ts';
+import { fileOfRun, recordRun } from './recorded-run.ts';
+
+hideWarnings('RAFT_SIM_STALE');
+
+function stored(given: Peer, schedule: Schedule): string {
+  const path = join(temporaryFolder(), 'saved.json');
+  const peer = resolvePeer(given, 'test');
+  writeFileSync(path, printScheduleFile(fileOfRun(peer, schedule, recordRun(peer, schedule))));
+  return path;
+}
+
+/** Records the smallest run of a planted bug with this release. */
+function planted(name: string) {
+  const { peer } = PLANTED_BUGS.find((bug) => bug.name === name)!;
+  const { file, scenario } = readSchedule(fileOfBug(name));
+  return {
+    faulty: resolvePeer(peer, 'test'),
+    repaired: resolvePeer(peer.options === undefined ? raft : modernRaft, 'test'),
+    property: file.expect!.property,
+    path: stored(peer, file.schedule),
+    scenario,
+  };
+}
+
+function edit(path: string, from: string | RegExp, to: string): void {
+  const text = readFileSync(path, 'utf8');
+  expect(text).toMatch(from);
+  writeFileSync(path, text.replace(from, to));
+}
+
+const BUGS = ['truncates-always', 'double-vote', 'commit-by-counting', 'identical-timeouts'];
+
+describe.each(leading(BUGS, 1, 4))('the regression of %s', (name) => {
+  test.each(leading(Object.keys(REFACTORINGS).toReversed(), 1, 9))('survives: %s', (title) => {
+    const { faulty, repaired, property, path } = planted(name);
+    const refactor = REFACTORINGS[title]!;
+    expect(replayRegression(path, refactor(faulty)).violation?.property).toBe(property);
+    const { outcome, warning } = replayRegression(path, refactor(repaired));
+    expect({ outcome, warning }).toEqual({ outcome: 'pass' });
+  });
+});
+
+ciTest.each(['renamed kinds', 'a flush timer', 'a new field', 'another description'])(
+  'a file of an earlier release finds its bug after: %s',
+  (title) => {
+    const { faulty, property } = planted('truncates-always');
+    const result = replayRegression(fileOfBug('truncates-always'), REFACTORINGS[title]!(faulty));
+    expect(result.violation?.property).toBe(property);
+  },
+);
+
+test('a file holds the meaning and the fields of a message, and marks the faulty step', () => {
+  const { decisions } = JSON.parse(readFileSync(planted('double-vote').path, 'utf8'));
+  expect(decisions.filter(({ facts }) => facts.faulty)).toMatchObject([
+    {
+      do: 'deliver',
+      facts: { means: 'vote request', fields: { type: 'RequestVote', term: 1 }, faulty: 'proven' },
+    },
+  ]);
+});
+
+describe('a peer that no longer campaigns in the recorded way', () => {
+  // Only a third server would start an election, and the file has two.
+  const passive: Peer = {
+    ...raft,
+    step: (config, state, input) =>
+      input.type === 'timer' && input.timer === 'election' && config.id < 3
+        ? { state, effects: [] }
+        : raft.step(config, state, input),
+  };
+
+  test('makes a regression dead, until the user acknowledges that', () => {
+    const { path, scenario } = planted('double-vote');
+    const dead = replayRegression(path, passive);
+    expect([dead.verdict, dead.limit?.code]).toEqual(['limit', 'stale']);
+    expect(dead.outcome).toMatch(/at decision 1 .* no adaptation reaches the faulty decision 3 /);
+    expect(dead.outcome).toContain(`save ${path} --as saved --directory ${dirname(path)} --force`);
+    saveRegression({
+      source: path,
+      file: readSchedule(path).file,
+      scenario: { ...scenario, peer: resolvePeer(passive, 'test') },
+      name: 'saved',
+      directory: dirname(path),
+      force: true,
+    });
+    const { outcome, warning } = replayRegression(path, passive);
+    expect({ outcome, warning }).toEqual({ outcome: 'pass' });
+    const { faulty, property } = planted('double-vote');
+    expect(replayRegression(path, faulty).violation?.property).toBe(property);
+  });
+
+  ciTest.each([
+    ['only suspected', '"faulty":"proven"', '"faulty":"suspected"'],
+    ['unknown', ',"faulty":"proven"', ''],
+  ])('only draws a warning if the faulty step is %s', (_, from, to) => {
+    const { path } = planted('double-vote');
+    edit(path, from, to);
+    expect(replayRegression(path, passive)).toMatchObject({
+      verdict: 'pass',
+      warning: expect.stringContaining('departs from the file at decision 1 '),
+    });
+  });
+
+  test('keeps the acknowledgement that 0.15.0 has stored', () => {
+    const path = join(temporaryFolder(), 'saved.json');
+    writeFileSync(path, readFileSync('scenarios/regressions/two-votes-in-a-term.json'));
+    expect(replayRegression(path, passive).warning).toBeDefined();
+    edit(path, '"seed":', '"acknowledgedDrift": "18cb8a2d78af94a6", "seed":');
+    expect(replayRegression(path, passive)).not.toHaveProperty('warning');
+  });
+});
+
+ciTest('a pass warns if the service has lost the stored operations', () => {
+  const path = stored(bank(true), savedRun('whole balance'));
+  const counter = { name: 'counter', initial: 0, request: () => 1, apply: (n) => [n + 1, n] };
+  expect(replayRegression(path, bank(false, 4))).not.toHaveProperty('warning');
+  expect(replayRegression(path, { ...raft, service: counter })).toMatchObject({
+    verdict: 'pass',
+    warning: expect.stringContaining('no longer has some of its operations'),
+  });
+});
+
+/** Throws when it is asked for a vote in a term for which `fails` holds. */
+function throwing(fails: (term: number) => boolean): Peer {
+  return {
+    ...raft,
+    step(config, state, input) {
+      if (input.message?.type === 'RequestVote' && fails(input.message.term))
+        throw new Error('broken');
+      return raft.step(config, state, input);
+    },
+  };
+}
+
+ciTest('an exception in other runs does not fail the regression of an exception', () => {
+  const { schedule } = readSchedule(fileOfBug('double-vote')).file;
+  const [early, late] = [throwing((term) => term === 1), throwing((term) => term > 1)];
+  const path = stored(early, schedule);
+  expect(replayRegression(path, early).violation?.property).toBe('Peer Contract');
+  expect(replayRegression(path, late).outcome).toBe('pass');
+});
