@@ -1,11 +1,12 @@
 import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { printTrace } from '../../record/exports/trace/print.ts';
 import { MAX_FILE_SIZE } from '../../sim/schedule/file/checked-json.ts';
 import { run } from '../../test/command-line.ts';
 import { errorOf } from '../../test/error-of.ts';
+import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { writeArtefactTo } from './artefact.ts';
@@ -51,6 +52,18 @@ ciTest('a trace may be larger than any other file', async () => {
   await run('export', 'trace', 'canary:2', '--to', '20', '-o', path);
   appendFileSync(path, `${' '.repeat(1_023)}\n`.repeat(MAX_FILE_SIZE / 1_024));
   expect((await run('replay', path)).out).toContain('reproduced: the same events');
+});
+
+ciTest("the trace of a user's peer is not replayed with another of its name", async () => {
+  const cwd = temporaryFolder();
+  const source = `export { raft as default } from ${JSON.stringify(resolve('raft/index.ts'))};`;
+  writeFileSync(join(cwd, 'mine.ts'), source);
+  const type = (line) => runProgramAlone(line.split(' '), { cwd });
+  await type('export trace 1 --peer mine.ts --to 20 -o run.jsonl');
+  expect(await type('replay run.jsonl')).toMatchObject({
+    code: 3,
+    err: expect.stringContaining('--peer mine.ts'),
+  });
 });
 
 test('a write that fails after some lines leaves the earlier file', () => {

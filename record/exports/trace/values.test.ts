@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { Cluster } from '../../../api/cluster/index.ts';
 import { exactKey } from '../../../lib/values/value-text.ts';
 import { raft } from '../../../raft/index.ts';
+import { commandOf } from '../../../sim/node/clients.ts';
 import { anyData, Box } from '../../../test/any-value.ts';
 import { layered } from '../../../test/metamorphic/layer.ts';
 import { sized } from '../../../test/tier.ts';
@@ -55,7 +56,7 @@ test('every kind of value comes back equal, with the same verdict', () => {
   fc.assert(
     fc.property(anyData, fc.boolean(), (value, fails) => {
       const peer = carrying(value);
-      const recording = recordingWith(peer, 'c', ...(fails ? ['fail'] : []));
+      const recording = recordingWith(peer, { value }, ...(fails ? ['fail'] : []));
       const trace = reopened(recording);
       const { events, end, header } = trace;
       const bodies = events.flatMap(({ body, sends }) => [body ?? [], sends.map((s) => s.body)]);
@@ -66,7 +67,8 @@ test('every kind of value comes back equal, with the same verdict', () => {
         .find(([, path, , after]) => path.startsWith('log.') && after[1] !== null);
       const [first] = reopened(recording, { from: recording.length - 1 }).keyframes;
       const kept = first.servers[0].log.at(-1)[2];
-      expect([logged, kept].map((each) => exactKey(each))).toEqual(Array(2).fill(exactKey('c')));
+      const scripted = header.schedule.decisions.find((each) => each.do === 'propose').command;
+      for (const each of [logged, kept, scripted]) expect(exactKey(each)).toBe(exactKey({ value }));
       expect(end.verdict).toBe(fails ? 'violation' : 'pass');
       expect(verifyTrace(trace, peer, header.schedule)).toBeNull();
     }),
@@ -155,6 +157,16 @@ test('a trace has one whole log, and the body of a message only where it is sent
   expect(recording.length).toBeGreaterThan(500);
   expect(text.match(/^\{"key":/gm)).toHaveLength(1);
   expect(text).not.toContain('"body":');
+});
+
+test('a trace holds its operations, so it repeats after the service draws others', () => {
+  const serving = (amount) => ({
+    ...raft,
+    service: { name: 'sum', initial: 0, request: () => amount, apply: (sum, n) => [sum + n, sum] },
+  });
+  const { schedule } = reopened(recordingWith(serving(5), commandOf(1, 1))).header;
+  const { operations } = new Recording(serving(7), schedule);
+  expect(operations.stored.map(({ input }) => input)).toEqual([5]);
 });
 
 test('the bytes of an earlier format are read as bytes, and a record as a record', () => {
