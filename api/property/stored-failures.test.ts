@@ -212,8 +212,8 @@ ciTest('a file that passes without reaching its violation is named', () => {
   const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
   check(runs(raft, options), { numRuns: 2 });
   expect(warn).not.toHaveBeenCalled();
-  // No server enters term 5, so the run departs from the file at its first decision.
-  writeFileSync(path, readFileSync(path, 'utf8').replaceAll('"term":1', '"term":5'));
+  // No election timeout gives a server entries, so the run departs from the file at its first decision.
+  writeFileSync(path, readFileSync(path, 'utf8').replaceAll('"votedFor":', '"lastIndex":'));
   expect(check(runs(raft, options), { numRuns: 2 }).failed).toBe(false);
   expect(warn.mock.calls).toEqual([
     [
