@@ -83,7 +83,7 @@ test.each([
   ['an instance of Queue', Queue.of(1), [1]],
   ['an instance of Error', new Error('no'), { name: 'Error', message: 'no', cause: undefined }],
   ['a function', { a: 1, run() {} }, { a: 1 }],
-  ['a function', { then() {} }, {}],
+  ['an instance of Promise', Promise.resolve(), {}],
   ['a symbol', [Symbol('s')], [undefined]],
   ['an object with hidden or extra fields', { [Symbol('s')]: 1 }, {}],
   ['an object with hidden or extra fields', Object.assign([1], { more: 2 }), [1]],
