@@ -8,7 +8,7 @@
 import type { Service } from '../../contract/index.ts';
 import { readingsOf } from '../../lib/values/hidden-content.ts';
 import { inexactPartOf, loadValue, storeValue } from '../../lib/values/stored-value.ts';
-import { stateKey } from '../../lib/values/value-text.ts';
+import { stateKey, visibleKey } from '../../lib/values/value-text.ts';
 import { isObject, kindOf, partsOf, pathTo, tagOf } from '../../lib/values/values.ts';
 import type { Knowledge } from '../node/callers.ts';
 import { mix32 } from '../random/mix.ts';
@@ -70,13 +70,17 @@ function choose(
   if (isSameInput(stored, drawn)) return 'same';
   const input = loadValue(stored.input!);
   const [then, now] = [leavesOf(input), leavesOf(drawn)];
-  const sample = sampleOf(draw, SAMPLES).map((each) => leavesOf(each.input));
+  const todays = sampleOf(draw, SAMPLES).map((each) => each.input);
+  const sample = todays.map(leavesOf);
   const unseen = then.filter(
     (leaf) => typeof leaf.value === 'string' && !sample.some((each) => has(each, leaf)),
   );
   const uses = unseen.map((leaf) => useOf(leaf, input, sample, service));
   const retired = unseen.filter((_, i) => uses[i] === 'retired');
-  const isUsable = inexactPartOf(stored.input!) === null && retired.length === 0;
+  const isUsable =
+    inexactPartOf(stored.input!) === null &&
+    retired.length === 0 &&
+    !isMisread(service, input, todays);
   if (isUsable && hasTodaysFields(then, sample)) return 'stored';
   // The new name of a kind occurs in no stored operation.
   const isRenamed = (leaf: Leaf): boolean => {
@@ -154,7 +158,8 @@ const NONSENSE = 'no such name';
 
 /**
  * Classifies a string that clients no longer send, by putting others in its place. It is `known` unless the model
- * treats it like nonsense. Then it is `retired` if the model knows one of today's strings, and otherwise `data`.
+ * treats it like nonsense. Then it is `retired` if the model knows today's strings too often for chance, and
+ * otherwise `data`.
  */
 function useOf(
   { field, value }: Leaf,
@@ -172,7 +177,17 @@ function useOf(
     outcomeWith(name) !== unknown.replaceAll(NONSENSE, () => JSON.stringify(name).slice(1, -1));
   if (isKnown(value as string)) return 'known';
   const todays = sample.flat().filter((leaf) => leaf.field === field);
-  return todays.some((leaf) => isKnown(leaf.value as string)) ? 'retired' : 'data';
+  const known = todays.filter((leaf) => isKnown(leaf.value as string));
+  return known.length >= MIN_OF_A_KIND ? 'retired' : 'data';
+}
+
+/** Whether `input` makes the model throw or compute with something absent, as none of `todays` does. */
+function isMisread(service: Service, input: unknown, todays: readonly unknown[]): boolean {
+  const outcome = outcomeOf(service, input);
+  return [THROWN, 'NaN', 'undefined'].some(
+    (sign) =>
+      outcome.includes(sign) && !todays.some((each) => outcomeOf(service, each).includes(sign)),
+  );
 }
 
 /** Whether the model treats `input` differently once it also has the other fields of `drawn`. */
@@ -180,6 +195,8 @@ function missesField(service: Service, input: unknown, drawn: unknown): boolean 
   if (!isObject(input) || !isObject(drawn) || kindOf(input) !== 'record') return false;
   return outcomeOf(service, { ...drawn, ...input }) !== outcomeOf(service, input);
 }
+
+const THROWN = 'an error of the model';
 
 /** Applies the model to its initial state and a copy of `input`. `edit` may change the JSON of that copy. */
 function outcomeOf(
@@ -192,7 +209,7 @@ function outcomeOf(
   const { initial } = service;
   const step = (): unknown =>
     service.nextStates?.(initial, copy, undefined, times) ?? service.apply(initial, copy);
-  return attempt(() => stateKey(step()), 'an error');
+  return attempt(() => visibleKey(step()).text, THROWN);
 }
 
 function attempt<T>(call: () => T, otherwise: T): T {

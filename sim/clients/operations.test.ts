@@ -75,6 +75,12 @@ describe('the words of operations', () => {
     );
     expect([words[0], words[1], words.at(-1)]).toEqual([-279354369, -1693875830, 457587949]);
   });
+
+  test('have no sign in an older file from before the peer had a service', () => {
+    const config = { ...script().config, fixedWords: true, defaultService: true };
+    const { inputs } = replayed(service, { ...script(), config });
+    expect(inputs.filter(([word]) => word < 0)).toEqual([]);
+  });
 });
 
 test('a rewritten file finds its bug after the clients have got another account', () => {
@@ -212,8 +218,8 @@ describe('after an edit of the service, a file', () => {
     ],
   ])('says that it has drawn other operations after %s', (_, before, after) => {
     const file = throughFile(serving(store(before)), script());
-    expect(runSchedule(serving(store(before)), file).redrawn).toBeUndefined();
-    expect(runSchedule(serving(store(after)), file).redrawn?.length).toBeGreaterThan(0);
+    expect(replayed(store(before), file).redrawn).toBe(0);
+    expect(replayed(store(after), file).redrawn).toBeGreaterThan(0);
     // The service gets no operation in a form that it has lost.
     const forms = (inputs) =>
       new Set(inputs.map((op) => `${op.constructor.name} ${op.kind} ${Object.keys(op).join()}`));
@@ -222,6 +228,54 @@ describe('after an edit of the service, a file', () => {
       [],
     );
   });
+});
+
+/** Each operation adds to one of `size` counters. `form` encodes it, and `read` decodes it. */
+function counters({ size = 8, by = 'by', form = (op) => op, read = form, isStrict = false }) {
+  return {
+    initial: Array(size).fill(0),
+    apply(all, input) {
+      const { at, [by]: amount } = read(input);
+      if (isStrict && at >= size) throw new RangeError('no such counter');
+      return [Object.assign([...all], { [at]: all[at] + amount }), 'ok'];
+    },
+    request: ({ word }) => form({ at: word % size, [by]: (word >>> 8) % 100 }),
+  };
+}
+
+const AS_TEXT = { form: JSON.stringify, read: JSON.parse };
+const AS_BYTES = { form: (op) => Buffer.from(JSON.stringify(op)), read: JSON.parse };
+
+test.each([
+  ['a counter that is gone', {}, { size: 2 }],
+  ['a counter that it refuses', {}, { size: 2, isStrict: true }],
+  ['a renamed field in a text', AS_TEXT, { by: 'amount' }],
+  ['a renamed field in bytes', AS_BYTES, { by: 'amount' }],
+])('a service gets no stored operation with %s', (_, form, edit) => {
+  const after = counters({ ...form, ...edit });
+  const { inputs, redrawn } = replayed(after, throughFile(serving(counters(form)), script()));
+  const end = inputs.reduce((all, input) => after.apply(all, input)[0], after.initial);
+  expect(end.filter((count) => !Number.isInteger(count))).toEqual([]);
+  expect(redrawn).toBeGreaterThan(0);
+});
+
+test('a renamed kind is noticed if the answers are instances', () => {
+  const boxing = (names) => {
+    const { apply, ...rest } = store(names);
+    return { ...rest, apply: (state, op) => [apply(state, op)[0], new Sealed(op)] };
+  };
+  const [file, after] = [throughFile(serving(boxing({})), script()), boxing({ put: 'set' })];
+  expect(replayed(after, file)).toEqual(replayed(after, script()));
+});
+
+test('a rare key is not taken for a renamed kind because the initial state has another', () => {
+  const users = (count) => ({
+    initial: { user0: 5 },
+    apply: (all, { user }) => [{ ...all, [user]: 1 }, all[user] ?? 0],
+    request: ({ word }) => ({ user: `user${word % count}` }),
+  });
+  const file = throughFile(serving(users(10_000)), script());
+  expect(replayed(users(7_777), file)).toEqual(replayed(users(10_000), script()));
 });
 
 describe('a client that remembers', () => {

@@ -17,34 +17,25 @@ import type { World } from '../world/world.ts';
 import { choiceFor, isSameInput, type Choice, type Draw } from './changed-request.ts';
 import { EMPTY_READ } from './replicated.ts';
 
-/** A stored operation in whose place the run has drawn another. */
-export interface RedrawnOperation {
-  /** The `command` of its `propose`, or the `id` of its read. */
-  readonly asked: number | string;
-  /** The position of the run when it was drawn. */
-  readonly position: number;
-}
-
 /** An operation of this run, and a function that draws it from any other word. */
 export interface DrawnOperation {
   readonly stored: StoredOperation;
   readonly draw: Draw;
 }
 
-type Run = World & { readonly position: number };
-
 export class Operations {
   /** The operations by name, in the order of the run. Only a run that is frozen or observed lists them. */
   readonly drawn: Map<string, DrawnOperation> | null;
-  readonly redrawn: RedrawnOperation[] = [];
-  private readonly world: Run;
+  /** The stored operations in whose place the run has drawn others, by their command or the id of their read. */
+  readonly redrawn: { readonly asked: OperationId }[] = [];
+  private readonly world: World;
   private readonly service: Service;
   private readonly key: number;
   private readonly hasOwnStore: boolean;
   private readonly given: ReadonlyMap<string, StoredOperation> | undefined;
 
   /** `service` is that of the world's peer, under the purity guard. */
-  constructor(world: Run, service: Service, isListed: boolean) {
+  constructor(world: World, service: Service, isListed: boolean) {
     const { operations } = world.config;
     this.world = world;
     this.service = service;
@@ -78,7 +69,7 @@ export class Operations {
       const choice = this.choose(stored, input, draw, knowledge);
       if (choice === 'stored') input = loadValue(copyOf(stored.input));
       if (choice === 'other' && !this.redrawn.some((each) => each.asked === asked))
-        this.redrawn.push({ asked, position: this.world.position });
+        this.redrawn.push({ asked });
     }
     if (isNew && input !== EMPTY_READ)
       drawn.set(name, { stored: { name, word, ...fieldsOf(input, knowledge) }, draw });
@@ -97,8 +88,10 @@ export class Operations {
 
   private wordOf(asked: OperationId): number {
     const word = fixedWordOf(asked);
-    if (this.world.config.fixedWords !== true) return mix32(this.key, word) >>> 0;
-    return hasStatefulClients(this.service) ? word >>> 0 : word;
+    const { fixedWords, defaultService } = this.world.config;
+    if (fixedWords !== true) return mix32(this.key, word) >>> 0;
+    // The default service ignores the sign, and one that has taken its place may not expect any.
+    return defaultService === true || hasStatefulClients(this.service) ? word >>> 0 : word;
   }
 
   private draw(
