@@ -114,3 +114,43 @@ test('a scripted Buffer stays a Buffer in its file, and on the threads of a camp
     text: expect.stringContaining('Linearizability'),
   });
 });
+
+/** Two correct stores whose clients send the same form of operation, within other bounds. With BUG, `wide` fails. */
+const BOUNDED = `
+import { raft, replicaOf, withInvariant } from 'raft-sim';
+function bounded(least, check, margin = 0) {
+  const apply = (_, { n }) => [n, 'ok'];
+  const replica = replicaOf({ initial: 0, apply: (_, { n }) => [n, margin ? 'wrong' : 'ok'] });
+  const service = { name: 'last', initial: 0, apply, replica, request: ({ word }) => ({ n: least + (word % 5) }) };
+  const holds = (_, { service }) => service < least + 5;
+  return withInvariant({ ...raft, name: 'from-' + least, service }, { name: check, holds });
+}
+export const wide = bounded(100, 'Below 105', process.env.BUG);
+export const narrow = bounded(0, 'Below 5');`;
+
+const CALL = `
+import { recordSchedule } from 'raft-sim/property';
+import { Cluster } from 'raft-sim/testing';
+import { wide } from './peer.js';
+const cluster = new Cluster(wide);
+cluster.elect(1);
+try {
+  cluster.call(1, { n: 100 });
+} catch {
+  recordSchedule('call.json', wide, cluster.schedule());
+}`;
+
+test("the drawn and scripted operations of another peer's regressions raise no alarm", async () => {
+  const { cwd, cli } = project(BOUNDED);
+  const env = { ...process.env, BUG: '1' };
+  const few = '--scenario calm --servers 1 --seeds 1..1 --jobs 1';
+  await cli(`fuzz peer.js#wide ${few}`, env);
+  const [shrunk] = readdirSync(join(cwd, 'failures/.shrunk'));
+  execFileSync(process.execPath, ['--input-type=module', '--eval', CALL], { cwd, env });
+  await cli(`save failures/.shrunk/${shrunk} --as drawn --peer peer.js#wide`, env);
+  await cli('save call.json --as scripted --peer peer.js#wide', env);
+  expect(await cli(`fuzz peer.js#narrow ${few} --no-shrink`)).toEqual({
+    code: 0,
+    text: expect.stringContaining('2 regressions of'),
+  });
+});

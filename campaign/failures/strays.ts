@@ -8,6 +8,8 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { configUnderTest } from '../../project/config/under-test.ts';
 import { BUILT_IN } from '../../scenarios/built-in.ts';
 import { isBuiltInPeer } from '../../scenarios/resolve-subject.ts';
+import { isScriptedCall } from '../../sim/node/clients.ts';
+import { hasOwnRequest } from '../../sim/peer/key-value.ts';
 import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import { mayBeChance, type KnownSpec } from './baseline.ts';
@@ -26,7 +28,8 @@ export function isBuiltIn({ name, file }: PeerOrigin): boolean {
 
 /**
  * Returns a stray with the settings in which `peer` fails it, or undefined. The file names its module by a path
- * from `home`. If that module is gone, it may have become this peer's, so the file's own settings count too.
+ * from `home`. If that module is gone, it may have become this peer's, so the file's own settings and
+ * operations count too. Otherwise this peer draws its own operations from the file's words.
  */
 export function failingStray(
   peer: Peer,
@@ -42,13 +45,25 @@ export function failingStray(
     with: _with,
     without: _without,
     options = {},
+    operations,
     ...plain
   } = schedule.config;
   const shared = Object.entries(options).filter(([name]) => peer.options?.[name]);
   const kept = hasOptions({ peer }, file, configUnderTest().options ?? {})
     ? Object.fromEntries(shared)
     : {};
-  const obeying = Object.keys(kept).length === 0 ? plain : { ...plain, options: kept };
+  const obeying = {
+    ...plain,
+    ...(Object.keys(kept).length > 0 && { options: kept }),
+    ...(operations && {
+      operations: isOrphan ? operations : operations.map(({ name, word }) => ({ name, word })),
+    }),
+  };
+  // This peer's clients may never send what a script does, nor what the negative words of an older file give.
+  const isScripted = schedule.decisions?.some(
+    (it) => it.do === 'propose' && isScriptedCall(it.command),
+  );
+  const isForeign = hasOwnRequest(peer.service) && (isScripted || plain.fixedWords);
   return [...(isOrphan ? [schedule.config] : []), obeying]
     .map((config) => ({ ...file, schedule: { ...schedule, config: withRules(config, rules) } }))
     .find((tried) => {
@@ -58,7 +73,10 @@ export function failingStray(
       const { property, kind } = result.violation;
       if (mayBeChance(peer, property, { known, baseline })) return false;
       // A peer may fail in a new way because it was not made for the operations or the cluster of another.
-      return property === expect?.property || (kind !== 'contract' && plain.peers >= peersMin);
+      return (
+        property === expect?.property ||
+        (kind !== 'contract' && !isForeign && plain.peers >= peersMin)
+      );
     });
 }
 
