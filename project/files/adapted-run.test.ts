@@ -5,6 +5,9 @@ import { replayRegression } from '../../api/regression.ts';
 import { saveRegression } from '../../campaign/corpus/save.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
+import { crash, decided, deliver, timeout } from '../../record/counterexample/testing.ts';
+import { adaptations } from '../../search/adapt/adapt.ts';
+import { factsOf } from '../../search/adapt/facts.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
 import { resolvePeer } from '../../scenarios/resolve-subject.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -19,6 +22,7 @@ import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { readSchedule } from './read-schedule.ts';
 import { fileOfRun, recordRun } from './recorded-run.ts';
+import { measureDrift } from './schedule-drift.ts';
 
 hideWarnings('RAFT_SIM_STALE');
 
@@ -130,6 +134,30 @@ describe('a peer that no longer campaigns in the recorded way', () => {
   });
 });
 
+describe('a peer that has gained pre-votes', () => {
+  const withPreVotes = resolvePeer(modernRaft, 'test', { preVote: true });
+
+  test('exchanges them only until the server is in its recorded state', () => {
+    const schedule = decided([timeout(1, 'election'), crash(1)]);
+    const recorded = { schedule, facts: factsOf(raft, schedule), property: '', isContract: false };
+    const [first] = adaptations(withPreVotes, recorded, () => {});
+    expect(first!.outcomes.map(({ isAsRecorded }) => isAsRecorded)).toEqual([true, true]);
+  });
+
+  test('draws a warning from the regression of a stall, whose heal phase may now differ', () => {
+    const path = stored(raft, decided([timeout(1, 'election'), deliver('RequestVote', 1, 2)]));
+    edit(path, '"verdict": "pass"', '"verdict": "violation"');
+    edit(path, '"property": null', '"property": "Liveness After Heal"');
+    edit(path, '"kind": null', '"kind": "liveness"');
+    const { file } = readSchedule(path);
+    expect(measureDrift(raft, file)).toBeUndefined();
+    expect(measureDrift(withPreVotes, file)).toMatchObject({
+      text: expect.stringContaining('new kinds of message'),
+      isDead: false,
+    });
+  });
+});
+
 ciTest('a pass warns if the service has lost the stored operations', () => {
   const path = stored(bank(true), savedRun('whole balance'));
   const counter = { name: 'counter', initial: 0, request: () => 1, apply: (n) => [n + 1, n] };
@@ -153,7 +181,7 @@ function throwing(fails: (term: number) => boolean): Peer {
 }
 
 ciTest('an exception in other runs does not fail the regression of an exception', () => {
-  const { schedule } = readSchedule(fileOfBug('double-vote')).file;
+  const schedule = decided([timeout(1, 'election'), deliver('RequestVote', 1, 2)]);
   const [early, late] = [throwing((term) => term === 1), throwing((term) => term > 1)];
   const path = stored(early, schedule);
   expect(replayRegression(path, early).violation?.property).toBe('Peer Contract');

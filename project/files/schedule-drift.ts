@@ -12,6 +12,7 @@ import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { runToEnd } from '../../sim/run.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import { adaptFile } from './adapted-run.ts';
 
@@ -51,6 +52,15 @@ const LOST_OPERATIONS = {
   isDead: false,
 };
 
+const NEW_EXCHANGES = {
+  text: 'the peer needs new kinds of message, which may change the heal phase in which it stalled',
+  isDead: false,
+};
+
+function countKinds({ decisions = [] }: Schedule): number {
+  return new Set(decisions.flatMap((each) => (each.do === 'deliver' ? each.kind : []))).size;
+}
+
 /** Raft's own invariants hold or fail whatever the commands mean. */
 function needsOperations({ expect }: ScheduleFile): boolean {
   const check = { property: expect!.property! };
@@ -59,9 +69,12 @@ function needsOperations({ expect }: ScheduleFile): boolean {
 
 function driftOf(
   peer: Peer,
-  { schedule, facts }: ScheduleFile,
-  { outcomes }: Adaptation,
+  { schedule, facts, expect }: ScheduleFile,
+  { outcomes, schedule: adapted }: Adaptation,
 ): Omit<Drift, 'digest'> | undefined {
+  // The faulty step of a stall may be in its heal phase, which no file records and no adaptation steers.
+  if (expect!.kind === 'liveness' && countKinds(adapted) > countKinds(schedule))
+    return NEW_EXCHANGES;
   const decisions = schedule.decisions!;
   const first = outcomes.findIndex(({ isAsRecorded }) => !isAsRecorded);
   const faulty = decisions.findIndex((each) => facts?.get(each)?.faulty !== undefined);

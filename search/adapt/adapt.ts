@@ -136,9 +136,13 @@ class Adapter {
   private search(start: Attempt, plain: Attempt): Attempt {
     const { goal } = this;
     const isLast = goal === this.goals.at(-1);
-    const open: [Attempt, Move][] = [start, plain]
+    // A file that has applied as written up to its end shows no other change than a repair. Most regressions do.
+    const isPlain = plain.taken !== null && plain.taken.guess === undefined;
+    const isIntact = isLast && isPlain && plain.decisions.length === this.goals.length;
+    const open = [start, plain]
       .flatMap((from) => from.moves.map((move): [Attempt, Move] => [from, move]))
-      .slice(1);
+      .slice(1)
+      .filter(([from, move]) => !isIntact || from === plain || typeof move !== 'function');
     const seen = new Set([start, plain].map(({ key }) => key));
     let best = plain;
     for (let left = MAX_TRIALS; left > 0 && open.length > 0; left--) {
@@ -158,7 +162,7 @@ class Adapter {
       const further = next.moves.map((each): [Attempt, Move] => [next!, each]);
       // A move that has brought progress is followed up before the others.
       if (next === best || next.isPromising) open.unshift(...further);
-      else open.push(...further);
+      else if (!isIntact) open.push(...further);
     }
     return best;
   }

@@ -73,6 +73,11 @@ export class Follower extends ScriptedScheduler<unknown, PeerMessage> {
       .filter((arrival) => accepts(arrival) && this.isEnabled(arrival));
   }
 
+  /** Returns the latest message on a link, or nothing. */
+  newest(from: PeerId, to: PeerId): Arrival[] {
+    return this.deliveries((each) => !each.again && each.from === from && each.to === to).slice(-1);
+  }
+
   /** Lists the enabled timeouts of a server. */
   timeouts(id: PeerId): Extract<Decision, { do: 'timeout' }>[] {
     const node = this.nodes[id];

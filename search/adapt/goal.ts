@@ -145,14 +145,15 @@ export class Goal {
   conclude({ taken, before, servers }: Attempt): Outcome {
     const { guess, differences = [] } = taken ?? {};
     for (const each of [guess ?? [], differences].flat()) this.course.accepted.add(each);
-    const isAlike = (a: readonly ServerFacts[], b: readonly ServerFacts[]): boolean =>
-      RAFT_FACTS.every((name) => (a[this.node] ?? b[this.node])?.[name] === b[this.node]?.[name]);
+    const { node } = this;
     const hasFacts = this.facts.changes !== undefined;
     const isTaken = taken !== null || this.isOptional;
     return {
       isTaken,
-      isPrepared: hasFacts && isAlike(this.was, before),
-      isAsRecorded: hasFacts ? isAlike(this.wanted, servers) : isTaken && differences.length === 0,
+      isPrepared: hasFacts && isAlike(this.was[node], before[node]),
+      isAsRecorded: hasFacts
+        ? isAlike(this.wanted[node], servers[node])
+        : isTaken && differences.length === 0,
     };
   }
 
@@ -248,7 +249,10 @@ export class Goal {
   /** Lists what can take the place of the decision now, most alike first. */
   private candidates(run: Follower): Candidate[] {
     const { decision: recorded, facts } = this;
-    const family = familyOf(facts.means);
+    // If the file has no facts, a kind that the peer still has tells its meaning.
+    const family = familyOf(
+      facts.means ?? (recorded.do === 'deliver' ? run.meaningOf(recorded) : null),
+    );
     const kinship = (decision: Decision): Pick<Candidate, 'guess'> | null => {
       if (nameOf(decision) === nameOf(recorded)) return {};
       const other = familyOf(run.meaningOf(decision));
@@ -310,27 +314,15 @@ export class Goal {
       { do: 'persist', node },
       { do: 'apply', node },
     ]);
-    const newMessages = (it: Follower): Arrival[] =>
-      it.deliveries((each) => !each.again && this.isNew(each));
-    const exchange = function* (this: Goal, it: Follower): Script {
-      for (let left = MAX_REPEATS; left > 0; left--) {
-        const [next] = newMessages(it);
-        if (next === undefined) return;
-        yield next;
-        yield* this.settle(it, next.to, false);
-      }
-    }.bind(this);
-    const [a, b] = involved;
-    const newest = [
-      [b, a],
-      [a, b],
-    ].flatMap(([from, to]) =>
-      run.deliveries((each) => !each.again && each.from === from && each.to === to).slice(-1),
-    );
+    const [a, b] = involved as [PeerId, PeerId?];
+    const newest = b === undefined ? [] : [...run.newest(b, a), ...run.newest(a, b)];
     const timeouts = involved.flatMap((node) => run.timeouts(node));
+    const trips: Move[] = newest.length > 0 ? [(it) => this.roundTrip(it, b!, a)] : [];
+    const exchanges: Move[] = this.newMessages(run).length > 0 ? [(it) => this.exchange(it)] : [];
     return [
       ...work.filter((each) => run.isEnabled(each)).map(single),
-      ...(newMessages(run).length > 0 ? [exchange] : []),
+      ...exchanges,
+      ...trips,
       ...timeouts.map(
         (each): Move =>
           (it) =>
@@ -339,6 +331,35 @@ export class Goal {
       ...newest.map(single),
     ];
   }
+
+  private newMessages(run: Follower): Arrival[] {
+    return run.deliveries((each) => !each.again && this.isNew(each));
+  }
+
+  /** Delivers the kinds of message that the file lacks, until they have brought the server to its recorded state. */
+  private *exchange(run: Follower): Script {
+    const isReached = (): boolean =>
+      isAlike(this.wanted[this.node], serverFacts(run.nodes[this.node]!));
+    const wasReached = isReached();
+    for (let left = MAX_REPEATS; left > 0; left--) {
+      const [next] = this.newMessages(run);
+      if (next === undefined || (!wasReached && isReached())) return;
+      yield next;
+      yield* this.settle(run, next.to, false);
+    }
+  }
+
+  /** A sender may wait for the answer to an added message before it sends the recorded one. */
+  private *roundTrip(run: Follower, receiver: PeerId, sender: PeerId): Script {
+    yield* run.newest(receiver, sender);
+    yield* this.settle(run, sender, false);
+    yield* run.newest(sender, receiver);
+  }
+}
+
+/** A server that has had no recorded decision may be in any state. */
+function isAlike(recorded: ServerFacts | undefined, now: ServerFacts | undefined): boolean {
+  return recorded === undefined || RAFT_FACTS.every((name) => recorded[name] === now?.[name]);
 }
 
 /** Only these facts say whether a run has left the recorded one. The others depend on how the peer is built. */
