@@ -76,20 +76,23 @@ function driftOf(
   if (expect!.kind === 'liveness' && countKinds(adapted) > countKinds(schedule))
     return NEW_EXCHANGES;
   const decisions = schedule.decisions!;
-  const first = outcomes.findIndex(({ isAsRecorded }) => !isAsRecorded);
   const faulty = decisions.findIndex((each) => facts?.get(each)?.faulty !== undefined);
+  const isProven = facts?.get(decisions[faulty]!)?.faulty === 'proven';
   const { isTaken = false, isPrepared = false } = outcomes[faulty] ?? {};
-  if (first < 0 || (faulty >= 0 && (first >= faulty || (isTaken && isPrepared)))) return undefined;
+  // A departure does not count if the run is back on its course at the faulty step.
+  const from = isTaken && isPrepared ? faulty : 0;
+  const first = outcomes.findIndex(({ isAsRecorded }, at) => at >= from && !isAsRecorded);
+  // The bug may be in any step after a mere suspect.
+  if (first < 0 || first === faulty || (isProven && first > faulty)) return undefined;
   const named = (at: number): string => `decision ${at + 1} (${describeDecision(decisions[at]!)})`;
   const text = `its run departs from the file at ${named(first)} of ${decisions.length}`;
   // The repair may have changed an earlier step with the same input, as it runs the same code.
-  const isProven = facts?.get(decisions[faulty]!)?.faulty === 'proven';
   if (isProven && !isTaken && nameOf(decisions[first]!) !== nameOf(decisions[faulty]!))
     return { text: `${text}, and no adaptation reaches the faulty ${named(faulty)}`, isDead: true };
   // With facts, the first difference may be only in how a server has reacted to a decision.
   const start = facts !== undefined && outcomes[first]!.isTaken ? first + 1 : first;
   const rest = decisions.map((decision, at) => ({ decision, ...outcomes[at]! })).slice(start);
-  return isFinalExchange(peer, rest) ? undefined : { text, isDead: false };
+  return !isProven && isFinalExchange(peer, rest) ? undefined : { text, isDead: false };
 }
 
 /**

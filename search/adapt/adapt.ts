@@ -60,7 +60,7 @@ class Adapter {
   private readonly beforeRun: () => void;
   private readonly goals: readonly Goal[];
   private readonly outcomes: Outcome[] = [];
-  private decisions: readonly Decision[] = [];
+  private decisions: Attempt['decisions'] = () => [];
   private violation: Violation | null = null;
   private fruitless = 0;
   private executed = 0;
@@ -88,7 +88,7 @@ class Adapter {
     const { schedule } = this.recorded;
     const heals = schedule.config.healAtUs < schedule.config.durationUs;
     const { decisions, violation } = this;
-    return { schedule: withDecisions(schedule, decisions, heals), outcomes, violation };
+    return { schedule: withDecisions(schedule, decisions(), heals), outcomes, violation };
   }
 
   private get goal(): Goal {
@@ -111,7 +111,7 @@ class Adapter {
   private runAhead(): readonly [start: Attempt, plain: Attempt] | undefined {
     let stuck: readonly [Attempt, Attempt] | undefined;
     const run = this.run(
-      this.decisions,
+      this.decisions(),
       function* (this: Adapter, it: Follower): Script {
         while (this.outcomes.length < this.goals.length) {
           const { goal } = this;
@@ -128,7 +128,7 @@ class Adapter {
         }
       }.bind(this),
     );
-    if (run.violation !== null) [this.decisions, this.violation] = [run.list, run.violation];
+    if (run.violation !== null) [this.decisions, this.violation] = [() => run.list, run.violation];
     return stuck;
   }
 
@@ -138,21 +138,25 @@ class Adapter {
     const isLast = goal === this.goals.at(-1);
     // A file that has applied as written up to its end shows no other change than a repair. Most regressions do.
     const isPlain = plain.taken !== null && plain.taken.guess === undefined;
-    const isIntact = isLast && isPlain && plain.decisions.length === this.goals.length;
+    const isIntact = isLast && isPlain && plain.decisions().length === this.goals.length;
     const open = [start, plain]
       .flatMap((from) => from.moves.map((move): [Attempt, Move] => [from, move]))
       .slice(1)
       .filter(([from, move]) => !isIntact || from === plain || typeof move !== 'function');
     const seen = new Set([start, plain].map(({ key }) => key));
     let best = plain;
-    for (let left = MAX_TRIALS; left > 0 && open.length > 0; left--) {
+    for (
+      let left = MAX_TRIALS;
+      left > 0 && open.length > 0 && this.executed < MAX_EXECUTED;
+      left--
+    ) {
       const [from, move] = open.shift()!;
       let next = undefined as Attempt | undefined;
-      const { violation, list } = this.run(from.decisions, function* (run) {
+      const { violation, list } = this.run(from.decisions(), function* (run) {
         next = yield* goal.attempt(run, from, move);
       });
       if (violation?.property === this.recorded.property) {
-        [this.decisions, this.violation] = [list, violation];
+        [this.decisions, this.violation] = [() => list, violation];
         break;
       }
       if (next === undefined || seen.has(next.key)) continue;

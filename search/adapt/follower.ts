@@ -13,6 +13,9 @@ import { runScript, ScriptedScheduler, type Script } from '../scripted-scheduler
 /** This limits each repetition of a timer, a write or an exchange, because a faulty peer may never be done. */
 export const MAX_REPEATS = 30;
 
+/** Only this many messages on each side of a position are considered, or a long run would take quadratic time. */
+const REACH = 30;
+
 export class Follower extends ScriptedScheduler<unknown, PeerMessage> {
   violation: Violation | null = null;
   protected readonly script: Script;
@@ -64,18 +67,22 @@ export class Follower extends ScriptedScheduler<unknown, PeerMessage> {
     return this.pool.find(arrival, arrival.again === true, true)!.event.envelope!.message;
   }
 
-  /** Lists the enabled deliveries that `accepts`, oldest first. They include duplicates. */
-  deliveries(accepts: (arrival: Arrival) => boolean): Arrival[] {
+  /**
+   * Lists the enabled deliveries of the links and kinds that `accepts`, oldest first. They include duplicates only
+   * if `recorded` is one.
+   */
+  deliveries(accepts: (arrival: Arrival) => boolean, recorded?: Arrival): Arrival[] {
     return this.pool
-      .all()
+      .near((name) => accepts({ do: 'deliver', ...name }), recorded?.nth ?? Infinity, REACH)
+      .filter(({ again }) => !again || recorded?.again === true)
       .toSorted((a, b) => a.event.envelope!.number - b.event.envelope!.number)
       .map(({ name, again }): Arrival => ({ do: 'deliver', ...(again && { again }), ...name }))
-      .filter((arrival) => accepts(arrival) && this.isEnabled(arrival));
+      .filter((arrival) => this.isEnabled(arrival));
   }
 
   /** Returns the latest message on a link, or nothing. */
   newest(from: PeerId, to: PeerId): Arrival[] {
-    return this.deliveries((each) => !each.again && each.from === from && each.to === to).slice(-1);
+    return this.deliveries((each) => each.from === from && each.to === to).slice(-1);
   }
 
   /** Lists the enabled timeouts of a server. */

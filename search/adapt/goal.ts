@@ -24,8 +24,8 @@ interface Candidate {
 export type Move = Candidate | ((run: Follower) => Script);
 
 export interface Attempt {
-  /** All decisions from the start of the run. */
-  readonly decisions: readonly Decision[];
+  /** Copies all decisions from the start of the run. */
+  readonly decisions: () => readonly Decision[];
   /** Attempts for one goal have the same key if they have the same decisions. */
   readonly key: string;
   readonly taken: Candidate | null;
@@ -43,7 +43,7 @@ export interface Attempt {
 export interface Outcome {
   /** Whether the decision has happened, or something in its place. */
   readonly isTaken: boolean;
-  /** Whether its server was as recorded before it. This is false if the file has no facts. */
+  /** Whether all servers were as recorded before it. This is false if the file has no facts. */
   readonly isPrepared: boolean;
   /** Whether its server is as recorded after it. Without facts, the message must be as recorded. */
   readonly isAsRecorded: boolean;
@@ -150,7 +150,7 @@ export class Goal {
     const isTaken = taken !== null || this.isOptional;
     return {
       isTaken,
-      isPrepared: hasFacts && isAlike(this.was[node], before[node]),
+      isPrepared: hasFacts && before.every((each, id) => isAlike(this.was[id], each)),
       isAsRecorded: hasFacts
         ? isAlike(this.wanted[node], servers[node])
         : isTaken && differences.length === 0,
@@ -210,10 +210,11 @@ export class Goal {
     const rated = (move: Move): Pick<Attempt, 'cost'> => ({
       cost: typeof move === 'function' ? [2] : this.rate(move),
     });
-    const decisions = run.list.slice();
+    const { list } = run;
+    const { length } = list;
     return {
-      decisions,
-      key: JSON.stringify(decisions.slice(-MAX_REPEATS)) + decisions.length,
+      decisions: () => list.slice(0, length),
+      key: JSON.stringify(list.slice(-MAX_REPEATS)) + length,
       taken,
       before,
       servers,
@@ -282,11 +283,8 @@ export class Goal {
     const { from, to, nth, again, says } = recorded;
     const { fields } = this.facts;
     const onLink = (each: Arrival): boolean =>
-      each.from === from &&
-      each.to === to &&
-      (again === true || !each.again) &&
-      kinship(each) !== null;
-    const ranked = run.deliveries(onLink).map((decision) => {
+      each.from === from && each.to === to && kinship(each) !== null;
+    const ranked = run.deliveries(onLink, recorded).map((decision) => {
       const current = { ...decision, fields: fields && storeValue(run.messageOf(decision)) };
       const likeness = compareMessages({ ...recorded, fields }, current);
       const differences = likeness.differences.map((path) => `${nameOf(recorded)} ${path}`);
@@ -333,7 +331,7 @@ export class Goal {
   }
 
   private newMessages(run: Follower): Arrival[] {
-    return run.deliveries((each) => !each.again && this.isNew(each));
+    return run.deliveries((each) => this.isNew(each));
   }
 
   /** Delivers the kinds of message that the file lacks, until they have brought the server to its recorded state. */
