@@ -1,9 +1,8 @@
 /** Turns the status of a stored failure into the reasons and warnings that a user reads. */
-import { basename, dirname } from 'node:path';
 import type { Peer } from '../../contract/peer.ts';
 import { printable } from '../../lib/errors.ts';
-import { shellQuote } from '../../lib/node/shell.ts';
 import { warnOnce } from '../../lib/warnings.ts';
+import { commandToSaveAgain } from '../../project/files/recorded-peer.ts';
 import type { Drift } from '../../project/files/schedule-drift.ts';
 import type { RunResult } from '../../sim/run.ts';
 import { retry, type Retried, type RetryRequest } from './retry.ts';
@@ -26,10 +25,8 @@ export function driftWarning(path: string, property: string, { text }: Drift): s
 }
 
 /** Says why a file tests nothing any more, and how to end that. */
-function deadReason(path: string, { text }: Drift): string {
-  const name = basename(path, '.json');
-  const again = `save ${shellQuote(path)} --as ${name} --directory ${shellQuote(dirname(path))} --force`;
-  return `${text}. To find the situation again, put the bug back for a moment, run \`fuzz\`, and save its failure as ${name}. If your change has made it impossible, acknowledge that with \`${again}\``;
+function deadReason({ path, peer }: StoredRun, { text }: Drift): string {
+  return `${text}. To find the situation again, put the bug back for a moment, run \`fuzz\`, and save its failure under the same name. If your change has made it impossible, acknowledge that with \`${commandToSaveAgain(path, peer)}\``;
 }
 
 /** Retries a file whose run has given `result`. There are no doubts about a run that has not passed. */
@@ -45,7 +42,7 @@ export function doubtsAbout(
   if (status === 'failing' || status === 'inapplicable' || status === 'unfinished')
     return { ...retried, stale: [`the schedule no longer applies: ${reason}`], warning: null };
   if (drift?.isDead === true) {
-    const stale = [`the schedule no longer applies: ${deadReason(file.path, drift)}`];
+    const stale = [`the schedule no longer applies: ${deadReason(file, drift)}`];
     return { ...retried, stale, warning: null };
   }
   const drifted = drift && driftWarning(file.path, file.expect!.property!, drift);

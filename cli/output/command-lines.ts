@@ -1,5 +1,5 @@
 /** Builds the command lines that reports and pages suggest. */
-import { currentSetup, nameUnderTest } from '../../project/config/under-test.ts';
+import { setupOptions } from '../../project/config/under-test.ts';
 import type { RunData } from '../../explorer/data/run-data.ts';
 import { invocation, shellQuote } from './format.ts';
 
@@ -7,17 +7,7 @@ import { invocation, shellQuote } from './format.ts';
  * A command line for this program, with the `--config` and `--peer` that this process was given.
  */
 export function commandLine(words: string): string {
-  const { config, isConfigNamed } = currentSetup();
-  const peer = nameUnderTest();
-  const options = [
-    ...(!isConfigNamed
-      ? []
-      : config === null
-        ? [' --no-config']
-        : [` --config ${shellQuote(config.path)}`]),
-    ...(peer === null ? [] : [` --peer ${shellQuote(peer)}`]),
-  ];
-  return `${invocation()} ${words}${options.join('')}`;
+  return `${invocation()} ${words}${setupOptions()}`;
 }
 
 export function fileTarget(path: string): string {

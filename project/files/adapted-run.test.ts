@@ -1,13 +1,17 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { replayRegression } from '../../api/regression.ts';
 import { saveRegression } from '../../campaign/corpus/save.ts';
+import { readKnownFailures } from '../../campaign/failures/known.ts';
+import { classifyCommit } from '../../cli/commands/bisect/bisect.ts';
+import { resolveRun } from '../../cli/options/open-run.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { modernRaft, raft } from '../../raft/index.ts';
 import { crash, decided, deliver, timeout } from '../../record/counterexample/testing.ts';
 import { adaptations } from '../../search/adapt/adapt.ts';
 import { factsOf } from '../../search/adapt/facts.ts';
+import { Follower } from '../../search/adapt/follower.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
 import { resolvePeer } from '../../scenarios/resolve-subject.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -20,7 +24,7 @@ import { savedRun } from '../../test/peers/saved.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
-import { readSchedule } from './read-schedule.ts';
+import { readForAnyPeer, readSchedule } from './read-schedule.ts';
 import { fileOfRun, recordRun } from './recorded-run.ts';
 import { measureDrift } from './schedule-drift.ts';
 
@@ -113,6 +117,19 @@ describe('a peer that no longer campaigns in the recorded way', () => {
     expect(replayRegression(path, faulty).violation?.property).toBe(property);
   });
 
+  ciTest('names the module of the peer in the command, and only skips a commit', () => {
+    const { path } = planted('double-vote');
+    edit(path, /"peer": \{.*\}/, '"peer": {"name":"raft","file":"mine.ts"}');
+    expect(replayRegression(path, passive).outcome).toMatch(
+      /raft-sim save .* --force --peer mine.ts`$/,
+    );
+    const [{ file }, peer] = [readForAnyPeer(path), resolvePeer(passive, 'test')];
+    expect(classifyCommit(peer, file, recordRun(peer, file.schedule).result)).toEqual({
+      commit: 'skip',
+      because: measureDrift(peer, file)!.text,
+    });
+  });
+
   ciTest.each([
     ['only suspected', '"faulty":"proven"', '"faulty":"suspected"'],
     ['unknown', ',"faulty":"proven"', ''],
@@ -132,6 +149,75 @@ describe('a peer that no longer campaigns in the recorded way', () => {
     edit(path, '"seed":', '"acknowledgedDrift": "18cb8a2d78af94a6", "seed":');
     expect(replayRegression(path, passive)).not.toHaveProperty('warning');
   });
+});
+
+describe('a departure that may have disarmed a file', () => {
+  const schedule = decided([
+    timeout(3, 'election'),
+    timeout(1, 'election'),
+    deliver('RequestVote', 1, 2),
+    timeout(2, 'election'),
+    deliver('RequestVoteReply', 2, 1),
+  ]);
+
+  /** Measures the drift of a file with a mark at a decision, if one server no longer campaigns. */
+  function driftOf(marked: number, faulty: string, passive: number) {
+    const file = fileOfRun(raft, schedule, recordRun(raft, schedule));
+    const facts = factsOf(raft, file.schedule)!;
+    Object.assign(facts.get(file.schedule.decisions![marked - 1]!)!, { faulty });
+    const failed = { ...file, facts, expect: { ...file.expect!, property: 'Vote Once' } };
+    const step: Peer['step'] = (config, state, input) =>
+      input.type === 'timer' && config.id === passive
+        ? { state, effects: [{ type: 'setTimer', timer: 'election', minUs: 1e5, maxUs: 2e5 }] }
+        : raft.step(config, state, input);
+    return measureDrift({ ...raft, step }, failed)?.text;
+  }
+
+  test.each([
+    ['after a suspect', 1, 'suspected', 1, 2],
+    ['of another server than that of the faulty step', 3, 'proven', 3, 1],
+    ['in the last exchange before the faulty step', 5, 'proven', 2, 4],
+  ])('warns if it is %s', (_, marked, faulty, passive, departure) => {
+    expect(driftOf(marked, faulty, passive)).toContain(`at decision ${departure} `);
+  });
+
+  test.each([
+    ['at a suspect', 2, 'suspected'],
+    ['after a proven cause', 1, 'proven'],
+  ])('is a repair if it is %s', (_, marked, faulty) => {
+    expect(driftOf(marked, faulty, 1)).toBeUndefined();
+  });
+});
+
+ciTest('a known failure is adapted too', () => {
+  const { faulty, property, path } = planted('truncates-always');
+  const known = readKnownFailures(path, REFACTORINGS['renamed kinds']!(faulty));
+  expect(known).toMatchObject([{ property }]);
+});
+
+ciTest('a command adapts a file whatever checks its options select', () => {
+  const { path, faulty, property } = planted('double-vote');
+  edit(path, /"timer":"election"/g, '"timer":"former"');
+  const options = { command: 'replay', lenient: true, without: ['Log Matching'] };
+  const { schedule } = resolveRun(path, options);
+  expect(recordRun(faulty, schedule).result.violation?.property).toBe(property);
+});
+
+ciTest('the work of an adaptation grows in proportion to the run', () => {
+  const readsOf = (rounds: number): number => {
+    const round = (_, at: number) => [
+      timeout(1, 'election'),
+      deliver('RequestVote', 1, 2, 2 * at + 1),
+      timeout(1, 'election'),
+    ];
+    const schedule = decided(Array.from({ length: rounds }, round).flat());
+    const isEnabled = jest.spyOn(Follower.prototype, 'isEnabled');
+    adaptations(raft, { schedule, property: '', isContract: true }, () => {}).next();
+    const { length } = isEnabled.mock.calls;
+    isEnabled.mockRestore();
+    return length;
+  };
+  expect(readsOf(300)).toBeLessThan(4 * readsOf(100));
 });
 
 describe('a peer that has gained pre-votes', () => {

@@ -124,6 +124,7 @@ export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult
     seedsAfterDrift: SEEDS_AFTER_DRIFT,
   });
   if (run !== undefined) return classifyCommit(peer, file, run.result);
+  if (drift?.isDead === true) return { commit: 'skip', because: drift.text };
   const { verdict, reasons } = decide({
     ...evidenceOfRun(result),
     stale: [...whyOtherCode(file.peer, result), ...stale],

@@ -146,14 +146,15 @@ function print(terminal: Terminal, name: string, saved: SavedRegression): void {
   }
 }
 
-function describeState({ scenario, file, result, acceptsDrift }: SavedRegression): string {
+function describeState(saved: SavedRegression): string {
+  const { schedulePath, scenario, file, result, acceptsDrift } = saved;
   if (scenario.planted) {
     return 'the test passes as long as the planted peer breaks it and the correct one does not';
   }
   if (result.violation === null) {
     const { status, stale, warning } = doubtsAbout(
       scenario.peer,
-      { ...file, path: 'the file' },
+      { ...file, path: schedulePath },
       result,
     );
     const { verdict, reasons } = decide({ ...evidenceOfRun(result), stale });
