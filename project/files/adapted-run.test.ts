@@ -111,8 +111,11 @@ describe('a peer that no longer campaigns in the recorded way', () => {
       directory: dirname(path),
       force: true,
     });
-    const { outcome, warning } = replayRegression(path, passive);
-    expect({ outcome, warning }).toEqual({ outcome: 'pass' });
+    const renamed = REFACTORINGS['renamed timers']!(passive);
+    for (const peer of [passive, renamed]) {
+      const { outcome, warning } = replayRegression(path, peer);
+      expect({ outcome, warning }).toEqual({ outcome: 'pass' });
+    }
     const { faulty, property } = planted('double-vote');
     expect(replayRegression(path, faulty).violation?.property).toBe(property);
   });

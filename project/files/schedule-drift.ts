@@ -43,8 +43,9 @@ export function measureDrift(peer: Peer, file: ScheduleFile): Drift | undefined 
     applied.map((each) => Object.entries(each).toSorted(([a], [b]) => (a < b ? -1 : 1))),
     ...lost,
   ]);
-  const digest = createHash('sha256').update(course).digest('hex').slice(0, 16);
-  return { ...drift, digest };
+  // A dead test has nothing more to lose, so a later refactoring must not undo its acknowledgement.
+  const hash = createHash('sha256').update(drift.isDead ? 'dead' : course);
+  return { ...drift, digest: hash.digest('hex').slice(0, 16) };
 }
 
 const LOST_OPERATIONS = {
