@@ -212,15 +212,17 @@ const CAUGHT: Readonly<Record<string, readonly string[]>> = {
     'a leader answers no read from the past although its followers have restarted',
   ],
   'lease-without-margin': ['a leader that was cut off answers no read from the past'],
-  'repeated-request': ['leaders are cut off again and again, with entries that nobody else has'],
-  'answer-not-kept': ['one server after the other is cut off'],
+  'repeated-request': ['one server after the other is cut off'],
+  'answer-not-kept': ['leaders are cut off again and again, with entries that nobody else has'],
   'sessions-not-captured': [
     'clients repeat their commands at servers that have restarted from snapshots',
   ],
   'sessions-expire-locally': [
     'clients repeat their commands at servers that have restarted from snapshots',
   ],
-  'filtered-on-arrival': ['leaders are cut off again and again, with entries that nobody else has'],
+  'filtered-on-arrival': [
+    'clients repeat their commands at servers that have restarted from snapshots',
+  ],
   'answered-by-index': ['a majority goes on while the others are cut off, and they catch up'],
   'read-before-apply': ['a network that loses, repeats and delays messages'],
   'lease-until-step-down': ['a leader that was cut off answers no read from the past'],

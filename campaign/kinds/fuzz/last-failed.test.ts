@@ -16,7 +16,7 @@ const saved = {
 /** Stored runs, by what they do with a peer that votes twice. */
 const RUNS = {
   fails: saved,
-  passes: { ...saved, decisions: saved.decisions.slice(0, 2) },
+  passes: { ...saved, decisions: saved.decisions.slice(0, 1) },
   'reaches a limit': {
     ...saved,
     config: { ...saved.config, limits: { ...saved.config.limits, maxEvents: 2 } },
