@@ -20,7 +20,7 @@ import {
   firstDifference,
   recordRun,
   type RecordedRun,
-} from '../../project/files/recorded-run.ts';
+} from '../../project/files/checkpointed-run.ts';
 import { isUpgraded } from '../../project/files/upgrade-doubt.ts';
 import { nondeterminismError, findDivergence } from './nondeterminism.ts';
 
