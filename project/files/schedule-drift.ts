@@ -93,7 +93,7 @@ function driftOf(
   // With facts, the first difference may be only in how a server has reacted to a decision.
   const start = facts !== undefined && outcomes[first]!.isTaken ? first + 1 : first;
   const rest = decisions.map((decision, at) => ({ decision, ...outcomes[at]! })).slice(start);
-  return !isProven && isFinalExchange(peer, rest) ? undefined : { text, isDead: false };
+  return !isProven && isFinalExchange(peer, facts, rest) ? undefined : { text, isDead: false };
 }
 
 /**
@@ -103,18 +103,21 @@ function driftOf(
  */
 function isFinalExchange(
   peer: Peer,
+  facts: ScheduleFile['facts'],
   rest: readonly { readonly decision: Decision; readonly isTaken: boolean }[],
 ): boolean {
   const inputs = rest.filter(({ decision }) => isInput(decision));
-  const [other, ...more] = inputs.filter(({ decision }) => !isReply(peer, decision));
+  const [other, ...more] = inputs.filter(
+    ({ decision }) => !isReply(peer, decision, facts?.get(decision)?.means),
+  );
   if (other === undefined) return true;
   return (
     more.length === 0 && other !== inputs[0] && other.decision.do === 'deliver' && other.isTaken
   );
 }
 
-function isReply(peer: Peer, decision: Decision): boolean {
+function isReply(peer: Peer, decision: Decision, means?: string): boolean {
   if (decision.do !== 'deliver') return false;
   const { meanings, messageKinds } = completePeer(peer);
-  return meanings[messageKinds.indexOf(decision.kind)]?.endsWith(' reply') === true;
+  return (means ?? meanings[messageKinds.indexOf(decision.kind)])?.endsWith(' reply') === true;
 }

@@ -316,10 +316,16 @@ export class Goal {
     const newest = b === undefined ? [] : [...run.newest(b, a), ...run.newest(a, b)];
     const timeouts = involved.flatMap((node) => run.timeouts(node));
     const trips: Move[] = newest.length > 0 ? [(it) => this.roundTrip(it, b!, a)] : [];
-    const exchanges: Move[] = this.newMessages(run).length > 0 ? [(it) => this.exchange(it)] : [];
+    const receivers = new Set(this.newMessages(run).map(({ to }) => to));
+    // The answer of one server may spoil what that of another would bring about.
+    const partners = receivers.size === 0 ? [] : [undefined, ...receivers];
     return [
       ...work.filter((each) => run.isEnabled(each)).map(single),
-      ...exchanges,
+      ...partners.map(
+        (partner): Move =>
+          (it) =>
+            this.exchange(it, partner),
+      ),
       ...trips,
       ...timeouts.map(
         (each): Move =>
@@ -330,17 +336,23 @@ export class Goal {
     ];
   }
 
-  private newMessages(run: Follower): Arrival[] {
-    return run.deliveries((each) => this.isNew(each));
+  private newMessages(run: Follower, partner?: PeerId): Arrival[] {
+    return run.deliveries(
+      (each) =>
+        this.isNew(each) && (partner === undefined || each.from === partner || each.to === partner),
+    );
   }
 
-  /** Delivers the kinds of message that the file lacks, until they have brought the server to its recorded state. */
-  private *exchange(run: Follower): Script {
+  /**
+   * Delivers the kinds of message that the file lacks, until they have brought the server to its recorded state.
+   * With a `partner`, it delivers only those that this server sends or receives.
+   */
+  private *exchange(run: Follower, partner?: PeerId): Script {
     const isReached = (): boolean =>
       isAlike(this.wanted[this.node], serverFacts(run.nodes[this.node]!));
     const wasReached = isReached();
     for (let left = MAX_REPEATS; left > 0; left--) {
-      const [next] = this.newMessages(run);
+      const [next] = this.newMessages(run, partner);
       if (next === undefined || (!wasReached && isReached())) return;
       yield next;
       yield* this.settle(run, next.to, false);

@@ -99,7 +99,9 @@ test('bisect searches after a run that has drifted', async () => {
     ending(125, 'other runs still violate Vote Once'),
   );
   team.edit('noop');
-  expect(await team.run('bisect vote-cleared.json')).toMatchObject(ending(0, 'warning: only'));
+  expect(await team.run('bisect vote-cleared.json')).toMatchObject(
+    ending(0, 'warning: its run departs'),
+  );
 });
 
 test('a known bug of the same check does not make a regression stale', async () => {

@@ -107,7 +107,7 @@ export interface BisectVerdict {
 
 /**
  * Classifies a commit by its run of a failure file. A wrong "good" ruins a bisection and a skip costs
- * little, so a pass also counts as a skip if most decisions do not apply.
+ * little, so a pass also counts as a skip if most decisions do not apply and no adaptation makes up for that.
  */
 export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult): BisectVerdict {
   const property = file.expect!.property!;
@@ -128,7 +128,7 @@ export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult
   const { verdict, reasons } = decide({
     ...evidenceOfRun(result),
     stale: [...whyOtherCode(file.peer, result), ...stale],
-    gaps: 2 * inapplicable.length > length ? [`only ${applied}`] : [],
+    gaps: drift !== undefined && 2 * inapplicable.length > length ? [`only ${applied}`] : [],
   });
   if (verdict !== 'passed') return { commit: 'skip', because: reasons[0]! };
   return {

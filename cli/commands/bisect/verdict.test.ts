@@ -7,6 +7,7 @@ import { withClients } from '../../../scenarios/subject.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import { fileOfBug } from '../../../test/marked-bugs.ts';
 import { classifyCommit } from './bisect.ts';
+import { withRenamedMessages } from '../../../test/peers/renamed.ts';
 import { leading } from '../../../test/tier.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
@@ -27,5 +28,10 @@ test.each(leading(PLANTED_BUGS, 2, 6))(
 
 ciTest('a schedule of another protocol is inconclusive', () => {
   expect(verdict('pre-vote-counted', raft)).toMatch(/^skip: only 2 of 8 decisions apply/);
-  expect(verdict('double-vote', modernRaft)).toBe('skip: only 2 of 6 decisions apply');
+});
+
+ciTest('a commit with other messages is judged by the adapted run', () => {
+  const { peer } = PLANTED_BUGS.find(({ name }) => name === 'double-vote')!;
+  expect(verdict('double-vote', withRenamedMessages(peer))).toMatch(/^bad/);
+  expect(verdict('double-vote', modernRaft)).toMatch(/^good/);
 });
