@@ -16,8 +16,8 @@ const MAX_DIAGNOSED = 300;
 /** The longest message that is stored, in characters. */
 const MAX_FIELDS_LENGTH = 2_000;
 
-/** Runs the decisions of `schedule`, which must violate a check, and returns their facts. */
-export function factsOf(peer: Peer, schedule: Schedule): RunFacts | undefined {
+/** Runs the decisions of a failure, and returns their facts. No step of a stall is marked as faulty. */
+export function factsOf(peer: Peer, schedule: Schedule, isStall = false): RunFacts | undefined {
   const { decisions } = schedule;
   if (decisions === undefined || decisions.length > MAX_DECISIONS) return undefined;
   const facts = new Map<Decision, DecisionFacts>();
@@ -44,7 +44,8 @@ export function factsOf(peer: Peer, schedule: Schedule): RunFacts | undefined {
     }
   });
   noteChanges(nodes);
-  const diagnosis = decisions.length > MAX_DIAGNOSED ? null : diagnose(peer, schedule);
+  // The diagnosis of a stall takes its whole heal phase, and proves nothing.
+  const diagnosis = isStall || decisions.length > MAX_DIAGNOSED ? null : diagnose(peer, schedule);
   // A step without a number is in the heal phase, which says nothing about the decisions.
   const step = Math.min(...(diagnosis?.suspects ?? []).map((each) => each.step ?? 0));
   const faulty = executed[step - 1];

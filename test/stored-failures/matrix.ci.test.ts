@@ -116,6 +116,5 @@ test.each(IS_WHOLE ? BUGS : ['oldVote', 'voteCleared'])(
 
 test.each(['since', 'lastFailed', 'property'])('%s repeats most of those cases', (entry) => {
   const { length } = cases.filter((each) => each[entry] === 'fails');
-  // The sample's files do not apply after the message is renamed.
-  expect(length).toBeGreaterThanOrEqual(IS_WHOLE ? 170 : 4);
+  expect(length).toBeGreaterThanOrEqual(IS_WHOLE ? 170 : 6);
 });

@@ -38,8 +38,8 @@ Save before you fix the bug: once the code changes, a generated schedule gives
 another run. Shrink before you save: a small schedule is easier to read, and
 survives more changes.
 
-If a regression warns that it may be stale, but still fails with its bug put
-back, save it under the same name with --force. That accepts the current drift.
+If a regression is dead or warns that it may be stale, and you have checked why,
+save it under the same name with --force. That accepts the current drift.
 --force also accepts that a failure of an earlier release passes.
 
 The schedule of a planted bug must keep failing with that bug, and must pass
