@@ -21,7 +21,7 @@ test('each run that adapts a repaired failure has its own bounds in the watchdog
     if (config.id === 1) runs.push(readStatus(status).run);
     return raft.init(config, ...rest);
   };
-  const schedule = decided([timeout(1, 'election'), deliver('RequestVote', 1, 2, 4)]);
+  const schedule = decided([timeout(1, 'election'), deliver('InstallSnapshot', 1, 2)]);
   expect(retry({ ...raft, init }, { files: [{ ...file, schedule }] }).status).toBe('drifted');
   expect(runs.length).toBeGreaterThan(5);
   expect(runs).toEqual([...new Set(runs)]);
