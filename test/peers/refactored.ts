@@ -23,11 +23,12 @@ function withEffects(peer: Peer, change: (effect: Effect) => Effect | Effect[]):
 const renamed = (fields: object, name: (old: string) => string): PeerMessage =>
   Object.fromEntries(Object.entries(fields).map(([key, value]) => [name(key), value])) as never;
 
+const unwrap = (message: PeerMessage): PeerMessage =>
+  renamed(Reflect.get(message, 'body') as object, (key) => key.slice(1));
+
 /** Renames every field of a message, moves them all into `body`, and describes the result as JSON. */
 const reshaped: Refactoring = (peer) => {
   const complete = completePeer(peer);
-  const unwrap = (message: PeerMessage): PeerMessage =>
-    renamed(Reflect.get(message, 'body') as object, (key) => key.slice(1));
   const sending = withEffects(peer, (each) => {
     if (each.type !== 'send') return each;
     const body = renamed(each.message, (key) => `_${key}`);
