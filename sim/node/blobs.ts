@@ -54,10 +54,21 @@ function isBytes(content: unknown): content is Uint8Array {
 
 /** The size of a write in characters, bytes or records. Other data is measured as JSON. */
 export function sizeOf(content: unknown): number {
-  if (kindOf(content) === 'data') return JSON.stringify(content, withDigits)?.length ?? 0;
-  return (content as BlobPiece).length;
+  if (kindOf(content) !== 'data') return (content as BlobPiece).length;
+  let ofBytes = 0;
+  const text = JSON.stringify(content, (_key, part: unknown) => {
+    if (typeof part === 'bigint') return String(part);
+    if (!isBytes(part)) return part;
+    ofBytes += jsonLengthOf(part);
+    return {};
+  }) as string | undefined;
+  return (text?.length ?? 0) + ofBytes;
 }
 
-function withDigits(_key: string, part: unknown): unknown {
-  return typeof part === 'bigint' ? String(part) : part;
+/** Counts what JSON has between the braces of bytes, such as `"0":7,"1":255`. Writing that is far slower. */
+function jsonLengthOf(bytes: Uint8Array): number {
+  let length = Math.max(0, bytes.length * '"0":0,'.length - 1);
+  for (let wider = 10; wider < bytes.length; wider *= 10) length += bytes.length - wider;
+  for (const byte of bytes) length += Number(byte >= 10) + Number(byte >= 100);
+  return length;
 }
