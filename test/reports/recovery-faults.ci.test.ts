@@ -25,6 +25,6 @@ test('cuts that have ended are only counted, unless they lay between the servers
   expect(healing.faults).toEqual([
     '#105 n2 -> n3 is cut',
     '#106 n3 -> n2 is cut',
-    '2 cuts of links that were mended later (#103 to #104)',
+    '2 cuts of links that were restored later (#103 to #104)',
   ]);
 });
