@@ -239,9 +239,8 @@ test('a check that the peer no longer allows cannot pass', () => {
 
 test('a saved example of a property is adapted too', () => {
   const [schedule] = schedulesFrom(fileOfBug('double-vote'));
-  expect(() => expectSafe(simulate(withRenamedMessages(doubleVote), schedule!))).toThrow(
-    'Election Safety violated',
-  );
+  const failed = simulate(withRenamedMessages(doubleVote), schedule!, { failures: null });
+  expect(() => expectSafe(failed)).toThrow('Election Safety violated');
   expect(() => expectSafe(simulate(raft, schedule!))).not.toThrow();
 });
 
