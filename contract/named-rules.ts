@@ -7,11 +7,6 @@ export const NAMED_RULES = {
   leaderVotes: 'Leader Votes',
   acceptedEntries: 'Accepted Entries',
   rewrittenEntries: 'Rewritten Entries',
-  startIndex: 'Start Index',
-  wonTerm: 'Won Term',
-  entryTerms: 'Entry Terms',
-  trimmedLog: 'Trimmed Log',
-  electionTimer: 'Election Timer',
   shortReads: 'Short Reads',
 } as const;
 

@@ -86,7 +86,7 @@ export interface PeerView {
   readonly storedSnapshot?: number | undefined;
   /**
    * For an adapter that checks the invariants in `Peer.rules` from messages, because the view or the
-   * disk shows too little: the first finding of one of them or of Effect Consistency, or null.
+   * disk shows too little: the first finding of one of them or of the invariants that it adds, or null.
    * Absent for any other peer.
    *
    * @internal
@@ -97,6 +97,7 @@ export interface PeerView {
         readonly code: string;
         readonly facts: object;
         readonly detail?: string | undefined;
+        readonly advice?: string | undefined;
       }
     | null
     | undefined;

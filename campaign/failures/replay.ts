@@ -22,6 +22,7 @@ import {
   type RecordedRun,
 } from '../../project/files/checkpointed-run.ts';
 import { isUpgraded } from '../../project/files/upgrade-doubt.ts';
+import { isRecordedCheck } from '../../sim/check/external-checks.ts';
 import { nondeterminismError, findDivergence } from './nondeterminism.ts';
 
 /** Receives the lines of each executed event. */
@@ -158,7 +159,8 @@ function outcomeInOtherRelease(
   { verdict, violation }: RunResult,
 ): ChangedOutcome {
   if (expect.verdict === 'violation' && verdict === 'pass') return 'gone';
-  const isSame = expect.verdict === verdict && expect.property === (violation?.property ?? null);
+  const isSame =
+    expect.verdict === verdict && isRecordedCheck(violation?.property, expect.property);
   return isSame ? 'same' : 'other';
 }
 

@@ -12,6 +12,7 @@ import { isScriptedCall } from '../../sim/node/clients.ts';
 import { hasOwnRequest } from '../../sim/peer/key-value.ts';
 import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
+import { isRecordedCheck } from '../../sim/check/external-checks.ts';
 import { mayBeChance, type KnownSpec } from './baseline.ts';
 import { retry } from './retry.ts';
 import { findModule, hasOptions, type StoredRun } from './stored.ts';
@@ -74,7 +75,7 @@ export function failingStray(
       if (mayBeChance(peer, property, { known, baseline })) return false;
       // A peer may fail in a new way because it was not made for the operations or the cluster of another.
       return (
-        property === expect?.property ||
+        isRecordedCheck(property, expect?.property) ||
         (kind !== 'contract' && !isForeign && plain.peers >= peersMin)
       );
     });

@@ -1,13 +1,19 @@
 /**
  * Checks what one incarnation of a lab-style server promises its service and its cluster: the index that
- * `Start` returns, the effect of `Snapshot`, and its election timer. sim/check/lab-rules.ts words the findings.
+ * `Start` returns, the effect of `Snapshot`, and its election timer. rules.ts words the findings.
  */
-import { hasRule } from '../../contract/named-rules.ts';
 import type { PeerConfig, SourceNote, Us } from '../../contract/index.ts';
-import { MAX_SILENCE_US, type LabFinding } from '../../sim/check/lab-rules.ts';
 import type { LabCommand, StartResult } from '../api/api.ts';
 import { MAX_WAITS } from '../api/deadlock.ts';
 import type { Guest } from '../api/guest.ts';
+import {
+  electionTimer,
+  isEnabled,
+  MAX_SILENCE_US,
+  startIndex,
+  trimmedLog,
+  type LabFinding,
+} from './rules.ts';
 import type { BridgedService } from './service.ts';
 
 /** The course's tester takes a snapshot every 10 commands. Its limit of 2,000 bytes leaves room for about 90. */
@@ -52,9 +58,9 @@ export class Promises {
   /** A solution that `savesSnapshots` has written its `Snapshot`. */
   constructor(guest: Guest, config: PeerConfig, savesSnapshots: boolean) {
     this.guest = guest;
-    this.checksStart = hasRule(config, 'startIndex');
-    this.checksTrimming = hasRule(config, 'trimmedLog') && savesSnapshots;
-    this.checksSilence = hasRule(config, 'electionTimer') && config.courseTiming !== undefined;
+    this.checksStart = isEnabled(startIndex, config);
+    this.checksTrimming = isEnabled(trimmedLog, config) && savesSnapshots;
+    this.checksSilence = isEnabled(electionTimer, config) && config.courseTiming !== undefined;
   }
 
   /** When the server counts as silent, unless it acts before. A solution in term 0 may have no elections yet. */

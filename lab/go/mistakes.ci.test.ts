@@ -31,11 +31,11 @@ describeWithGo('a solution in Go', () => {
   test.each([
     ['waits-for-all-votes', /heard nothing for 5 s.*WaitGroup\.Wait.*"Election Timer"/],
     ['timer-drained-under-lock', /deadlock.*resetTimer/],
-    ['deposed-leader-sends', /which it has not won.*"Won Term"/],
-    ['index-read-after-unlock', /"Start Index".*Look at \S+ in \(\*Raft\)\.Start/],
-    ['index-without-offset', /"Start Index".*Look at \S+ in \(\*Raft\)\.Start/],
+    ['deposed-leader-sends', /Won Term.*which it has not won/],
+    ['index-read-after-unlock', /Start Index.*Look at \S+ in \(\*Raft\)\.Start/],
+    ['index-without-offset', /Start Index.*Look at \S+ in \(\*Raft\)\.Start/],
     ['reply-of-earlier-term', /panic/],
-    ['entries-share-the-log', /with an entry of term.*"Entry Terms"/],
+    ['entries-share-the-log', /Entry Terms.*with an entry of term/],
     ['snapshot-sent-under-lock', /Apply Order/],
     ['snapshot-overtakes-command', /wrong message on applyCh/],
     ['reply-credits-newer-snapshot', /Liveness After Heal/],
@@ -111,7 +111,7 @@ describeWithGo('a solution in Go', () => {
       'fuzz --runs 6 --jobs 1 --no-shrink',
       trailingEntries('index-64'),
     );
-    expect([code, text]).toEqual([0, expect.stringContaining(' 18 of ')]);
+    expect([code, text]).toEqual([0, expect.stringContaining(' 23 of ')]);
   });
 
   test('may declare two fields of ApplyMsg together', async () => {

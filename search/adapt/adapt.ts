@@ -10,6 +10,7 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Script } from '../scripted-scheduler.ts';
+import { isRecordedCheck } from '../../sim/check/external-checks.ts';
 import { Follower } from './follower.ts';
 import { byCost, Goal, type Attempt, type Manner, type Move, type Outcome } from './goal.ts';
 
@@ -155,7 +156,7 @@ class Adapter {
       const { violation, list } = this.run(from.decisions(), function* (run) {
         next = yield* goal.attempt(run, from, move);
       });
-      if (violation?.property === this.recorded.property) {
+      if (violation !== null && isRecordedCheck(violation.property, this.recorded.property)) {
         [this.decisions, this.violation] = [() => list, violation];
         break;
       }

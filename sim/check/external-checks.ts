@@ -3,6 +3,27 @@
  * listed, disabled and named in files without loading their code.
  */
 
+/** The checks that the peer of a lab solution brings, implemented in lab/bridge/rules.ts. */
+export const LAB_CHECKS = {
+  startIndex: 'Start Index',
+  wonTerm: 'Won Term',
+  entryTerms: 'Entry Terms',
+  trimmedLog: 'Trimmed Log',
+  electionTimer: 'Election Timer',
+} as const;
+
+export const LAB_CHECK_NAMES: readonly string[] = Object.values(LAB_CHECKS);
+
+type CheckName = string | null | undefined;
+
+/** Whether `found` is the check that a file has recorded. Files of 0.15.0 call the lab's checks Effect Consistency. */
+export function isRecordedCheck(found: CheckName, recorded: CheckName): boolean {
+  return (
+    (found ?? null) === (recorded ?? null) ||
+    (recorded === 'Effect Consistency' && LAB_CHECK_NAMES.includes(found ?? ''))
+  );
+}
+
 /** The audit of the built-in Raft, implemented in scenarios/audit/. */
 export const AUDIT_CHECKS = {
   Backtracking: {

@@ -119,6 +119,10 @@ export function trust(invariants: readonly Invariant[]): void {
   for (const each of invariants) builtIn.add(each);
 }
 
+export function isBuiltIn(invariant: Invariant): boolean {
+  return builtIn.has(invariant);
+}
+
 type HookFunction = (...facts: readonly unknown[]) => Finding | typeof NOT_DUE | null | undefined;
 
 /** Returns the named hook, if any. A custom hook is wrapped so that it throws only HookError. */

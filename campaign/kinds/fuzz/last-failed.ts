@@ -11,6 +11,7 @@ import { FailureLog, identityDigest } from '../../engine/failure-log.ts';
 import { confirmFailure, reportFailure, type FailureReport } from '../../failures/failure.ts';
 import { configuredOptions, type LastFailure } from '../../failures/last-campaign.ts';
 import { rerun } from '../../failures/rerun.ts';
+import { isRecordedCheck } from '../../../sim/check/external-checks.ts';
 import type { FuzzSpec } from './runs.ts';
 import { Abandoned } from '../../watchdog/watchdog.ts';
 import { tokenOf } from '../../../sim/random/seed-token.ts';
@@ -109,7 +110,8 @@ function replayedFile(
   { path, recorded, result }: RetriedRun,
 ): FailureReport['replays'] {
   if (path === undefined) return undefined;
-  return resolve(path) !== file && result.violation!.property === recorded ? 'shrunk' : 'original';
+  const isSame = isRecordedCheck(result.violation!.property, recorded);
+  return resolve(path) !== file && isSame ? 'shrunk' : 'original';
 }
 
 async function retryLast(request: LastFailedRequest, failure: LastFailure): Promise<Retried> {

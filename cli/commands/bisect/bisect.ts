@@ -16,6 +16,7 @@ import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
 import { printError } from '../../output/errors.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import { isRecordedCheck } from '../../../sim/check/external-checks.ts';
 import { BISECT } from './exit-code.ts';
 import { doubtsAbout } from '../../../campaign/failures/doubts.ts';
 
@@ -112,8 +113,8 @@ export interface BisectVerdict {
 export function classifyCommit(peer: Peer, file: ScheduleFile, result: RunResult): BisectVerdict {
   const property = file.expect!.property!;
   const { violation, inapplicable } = result;
-  if (violation?.property === property)
-    return { commit: 'bad', because: `${property} is violated` };
+  if (violation !== null && isRecordedCheck(violation.property, property))
+    return { commit: 'bad', because: `${violation.property} is violated` };
   if (violation !== null)
     return { commit: 'skip', because: `${violation.property} is violated first` };
   const { length } = file.schedule.decisions!;

@@ -28,6 +28,7 @@ import { commandLine } from '../../output/command-lines.ts';
 import { fillHelp } from '../../output/help.ts';
 import { doubtsAbout } from '../../../campaign/failures/doubts.ts';
 import { foldersCalled } from '../../../campaign/failures/stored.ts';
+import { isRecordedCheck } from '../../../sim/check/external-checks.ts';
 
 const SAVE_HELP = fillHelp(`
 Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test
@@ -165,6 +166,8 @@ function describeState(saved: SavedRegression): string {
     if (verdict === 'passed') return warning ?? 'the test passes: the bug is fixed already';
     return printable(`the test fails, because ${reasons[0]}`);
   }
-  const other = result.violation.property === file.expect?.property ? '' : ', for another reason';
+  const other = isRecordedCheck(result.violation.property, file.expect?.property)
+    ? ''
+    : ', for another reason';
   return `the test fails${other}, and so does fuzz, until the bug is fixed`;
 }

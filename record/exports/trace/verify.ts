@@ -4,6 +4,7 @@ import { argumentsOf } from '../../../lib/arguments.ts';
 import type { GeneratedSchedule, Schedule } from '../../../sim/schedule/schedule.ts';
 import type { Seed } from '../../../sim/random/choose.ts';
 import { Recording } from '../../recording.ts';
+import { isRecordedCheck } from '../../../sim/check/external-checks.ts';
 import {
   RELEASE,
   type Trace,
@@ -75,7 +76,7 @@ export function compareTrace(trace: Trace, recording: Recording): TraceDifferenc
   const { result, length } = recording;
   const isSame =
     (isOtherRelease
-      ? violation?.property === again?.violation?.property
+      ? isRecordedCheck(again?.violation?.property, violation?.property)
       : sameValue(withoutProse(violation), withoutProse(again?.violation ?? null))) &&
     sameValue(end, again?.end ?? null) &&
     end.events === length;

@@ -2,6 +2,8 @@
  * Every stored run is repeated with today's engine and checks, but with its own faults. This drops the
  * settings that once chose other checks, and marks the faults that a file has left unsaid.
  */
+import { effectConsistency } from '../../check/contract.ts';
+import { LAB_CHECK_NAMES } from '../../check/external-checks.ts';
 import { allRules } from '../../check/invariants/rules.ts';
 import { withRules, type SimulationConfig } from '../config.ts';
 import { fieldOf, isRecord } from './errors.ts';
@@ -57,11 +59,15 @@ interface StoredRun {
   readonly expect: { readonly property: string | null } | null;
 }
 
-/** Returns a file's configuration. If the check that an older file has violated is now opt-in, this enables it. */
+/**
+ * Returns a file's configuration. If the check that an older file has violated is now opt-in, this enables it.
+ * An older file that disables Effect Consistency also disables the lab's checks, which were parts of it.
+ */
 export function withViolatedCheck({ formatVersion, config, expect }: StoredRun): SimulationConfig {
   if (formatVersion > LAST_VERSIONED_FORMAT) return config;
   const violated = allRules().find(({ name }) => name === expect?.property);
   const isOptIn =
     violated?.bookkeeping === true && config.without?.includes(violated.name) !== true;
-  return isOptIn ? withRules(config, { with: [violated.name] }) : config;
+  const without = config.without?.includes(effectConsistency.name) ? LAB_CHECK_NAMES : [];
+  return withRules(config, { with: isOptIn ? [violated.name] : [], without });
 }
