@@ -5,7 +5,12 @@ import { printable } from '../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../lib/wrap.ts';
 import { linesToLookAt } from '../../record/cause/sources.ts';
 import type { Conflict } from '../../record/cause/conflict-type.ts';
-import { findingLines, reportRow, type ReportOptions } from '../../record/counterexample/report.ts';
+import {
+  detailLines,
+  lookAtLines,
+  reportRow,
+  type ReportOptions,
+} from '../../record/counterexample/report.ts';
 import { describeDisabled } from '../../record/format/checks.ts';
 import type { DisabledCheck } from '../../sim/check/disabled.ts';
 import { label } from './format.ts';
@@ -17,13 +22,11 @@ export function suspectOf(conflict: Conflict | string | null): ReportedFailure['
   return place && { file: place.file, line: place.line };
 }
 
-export function printConflict(
-  terminal: Terminal,
-  conflict: Conflict | string | null,
-  verbose = false,
-): void {
+/** Prints the function to look at and {@link conflictLines}, for a command that words the violation itself. */
+export function printConflict(terminal: Terminal, conflict: Conflict | string | null): void {
   const columns = Number.isFinite(terminal.columns) ? terminal.columns : COLUMNS;
-  for (const line of conflictLines(conflict, { columns, verbose })) terminal.out(line);
+  const lines = [...lookAtLines(conflict, columns), ...conflictLines(conflict, { columns })];
+  for (const line of lines) terminal.out(line);
 }
 
 /** The cause and the history of a run that was not shrunk. Without a history, the conflicting fact has a row. */
@@ -31,9 +34,9 @@ export function conflictLines(
   conflict: Conflict | string | null,
   options: ReportOptions = {},
 ): string[] {
-  if (conflict === null || typeof conflict === 'string') return findingLines(conflict, options);
+  if (conflict === null || typeof conflict === 'string') return detailLines(conflict, options);
   const { earlier, later, history } = conflict;
-  const lines = findingLines(conflict, options);
+  const lines = detailLines(conflict, options);
   if (history !== undefined) return [...lines, ''];
   // The violation has stated its own fact. The facts of a liveness failure belong to no server.
   if (earlier === null || earlier.event === later.event || later.node === NONE) return lines;

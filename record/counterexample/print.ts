@@ -10,7 +10,7 @@ import type {
 } from './counterexample.ts';
 import { printMermaid } from './mermaid.ts';
 import { isNecessary } from './necessity.ts';
-import { noteLines, diagnosisLinesOf, foldDrawing } from './report.ts';
+import { detailLines, findingsOf, foldDrawing, lookAtLines, noteLines } from './report.ts';
 import {
   describeHealing,
   lostWriteReason,
@@ -33,8 +33,8 @@ export interface PrintOptions {
    * The diagnosis and the steps that it names are always printed. Default: print every step.
    */
   readonly maxSteps?: number | undefined;
-  /** Leaves out the title, because the caller has just named the violated check. Default: false. */
-  readonly omitsTitle?: boolean | undefined;
+  /** Leaves out the title and what `violationLines` has, because the caller has printed those. Default: false. */
+  readonly omitsViolation?: boolean | undefined;
 }
 
 /** Reports indent a counterexample by this many columns. */
@@ -53,13 +53,17 @@ export function printCounterexample(
   counterexample: CounterexampleTrace,
   style: CounterexampleStyle = (_part, text) => text,
   columns = COLUMNS,
-  { maxSteps = Infinity, omitsTitle = false }: PrintOptions = {},
+  { maxSteps = Infinity, omitsViolation = false }: PrintOptions = {},
 ): string[] {
   const width = Math.min(Math.max(columns, MIN_WIDTH), MAX_WIDTH) - MARGIN;
   const markFor = stepMarker(counterexample);
   const layout = computeLayout(counterexample, markFor, width);
   const referred = new Set(counterexample.references.map(({ step }) => step));
-  const lines = headLines(counterexample, style, width, omitsTitle);
+  const lines = [
+    ...(omitsViolation ? [] : headLines(counterexample, style, width)),
+    ...detailLines(findingsOf(counterexample), { columns: width, verbose: true }),
+  ];
+  if (lines.length > 0) lines.push('');
   const heading = [`${describeSize(counterexample)}.`, ...legendOf(counterexample)];
   lines.push(...heading.flatMap((text) => wrap(text, width)));
   for (const step of abridge(counterexample, maxSteps)) {
@@ -90,13 +94,11 @@ function headLines(
   counterexample: CounterexampleTrace,
   style: CounterexampleStyle,
   width: number,
-  omitsTitle: boolean,
 ): string[] {
   const { violation, scenario } = counterexample.header;
-  if (violation === null)
-    return omitsTitle ? [] : [...wrap(printable(`No violation (${scenario})`), width), ''];
+  if (violation === null) return wrap(printable(`No violation (${scenario})`), width);
   const { property, kind, statement, source } = violation;
-  const title = omitsTitle ? [] : wrap(printable(`${property} is violated (${kind})`), width);
+  const title = wrap(printable(`${property} is violated (${kind})`), width);
   const message = wrap(describeViolation(counterexample), width - 2);
   const lines = [
     ...wrap(printable(`${statement} [${source}]`), width - 2),
@@ -105,9 +107,8 @@ function headLines(
   return [
     ...title.map((line) => style('broken', line)),
     ...lines.map((line) => `  ${line}`),
+    ...lookAtLines(findingsOf(counterexample), width),
     ...noteLines(violation.notes, width),
-    ...diagnosisLinesOf(counterexample, { columns: width, verbose: true }),
-    '',
   ];
 }
 

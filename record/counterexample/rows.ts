@@ -12,7 +12,7 @@ export function reportRow(label: string, text: string, columns = REPORT_COLUMNS)
   return wrapBelow(`  ${label}`.padEnd(INDENT) + printable(text), INDENT, columns);
 }
 
-/** Returns a row for each note. Every report prints them directly below the violation's sentence. */
+/** Returns a row for each note. Every report prints them between the violation's sentence and its rule. */
 export function noteLines(notes: readonly ReportNote[] = [], columns = REPORT_COLUMNS): string[] {
   return notes.flatMap(({ text }) => reportRow('Note', text, columns));
 }
@@ -24,32 +24,46 @@ export interface ViolationOptions {
   readonly hasRule?: boolean;
   /** Styles the text of the sentence, line by line. */
   readonly emphasise?: (text: string) => string;
+  /** The row that names the function to look at. Default: none. */
+  readonly lookAt?: readonly string[];
+  /** The lines of the report that precede these. Default: 1, the headline. */
+  readonly linesAbove?: number;
 }
 
-/** The violation, its notes and its rule, as every command and every test prints them. */
+/** The function to look at is named within this many lines of a report. */
+const FIRST_LINES = 5;
+
+/**
+ * The violation, the function to look at, the notes, the rule and the drawing, as every command and every test
+ * prints them. The function precedes a sentence that would push it out of the first lines.
+ */
 export function violationLines(
   violation: Violation,
   columns = REPORT_COLUMNS,
-  { hasTable = false, hasRule = true, emphasise = String }: ViolationOptions = {},
+  options: ViolationOptions = {},
 ): string[] {
-  const sentence = hasTable ? withoutServers(violation) : sentenceOf(violation);
-  return [
-    ...reportRow('Violation', sentence, columns).map(
-      (line) => line.slice(0, INDENT) + emphasise(line.slice(INDENT)),
-    ),
-    ...noteLines(violation.notes, columns),
-    ...(hasRule ? ruleLines(violation, columns) : []),
-  ];
-}
-
-/** The rule that was violated, and the violation's drawing. */
-export function ruleLines(
-  { statement, source, drawing = [] }: Violation,
-  columns = REPORT_COLUMNS,
-): string[] {
-  return [
+  const {
+    hasTable = false,
+    hasRule = true,
+    emphasise = String,
+    lookAt = [],
+    linesAbove = 1,
+  } = options;
+  const { statement, source, notes, drawing = [] } = violation;
+  const text = hasTable ? withoutServers(violation) : sentenceOf(violation);
+  const sentence = reportRow('Violation', text, columns).map(
+    (line) => line.slice(0, INDENT) + emphasise(line.slice(INDENT)),
+  );
+  const rule = [
     ...reportRow('Rule', `${statement} [${source}]`, columns),
     ...foldDrawing(drawing, columns - 4).map((line) => `    ${line}`),
+  ];
+  return [
+    ...(linesAbove + sentence.length < FIRST_LINES
+      ? [...sentence, ...lookAt]
+      : [...lookAt, ...sentence]),
+    ...noteLines(notes, columns),
+    ...(hasRule ? rule : []),
   ];
 }
 

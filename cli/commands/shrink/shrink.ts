@@ -4,7 +4,6 @@ import { catchUserError } from '../../../campaign/engine/errors.ts';
 import {
   shrinkFailure,
   Unexplained,
-  type RerunSubject,
   type ShrinkOutcome,
   type ShrinkStatus,
 } from '../../../campaign/failures/rerun.ts';
@@ -20,13 +19,12 @@ import {
   writeArtefactTo,
 } from '../../../project/files/artefact.ts';
 import { recordRun } from '../../../project/files/recorded-run.ts';
-import { printMarkdown, printCounterexample } from '../../../record/counterexample/print.ts';
-import { withoutNotes } from '../../../record/counterexample/report.ts';
+import { printMarkdown } from '../../../record/counterexample/print.ts';
 import type { CounterexampleTrace } from '../../../record/counterexample/counterexample.ts';
 import type { Failing } from '../../../search/shrink/trial.ts';
-import type { RunResult } from '../../../sim/run.ts';
 import { printRows } from '../../output/report.ts';
 import { describeBest } from '../fuzz/failure.ts';
+import { printOtherCheck, printShrunkViolation, stepLines } from '../../output/counterexample.ts';
 import { fillHelp } from '../../output/help.ts';
 import { acceptStatus, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
@@ -133,9 +131,22 @@ async function shrinkTarget(
   return withProgress(terminal, display, async (watch) => {
     const subject = { scenario, source, events: original.result.events };
     const request = { schedule, output, runs: maxRuns, timeMs, resume };
-    announce(terminal, subject, original.result);
+    const { violation } = original.result;
+    if (violation !== null) {
+      const title = terminal.style('red', `VIOLATION of ${violation.property}`);
+      terminal.out('');
+      terminal.out(`${title} in ${printable(source)}`);
+    }
     const report = await catchUserError(shrinkFailure(subject, request, watch));
     watch.pause();
+    if (violation !== null) {
+      if (report instanceof RaftSimError) printViolation(terminal, violation, { hasRule: false });
+      else {
+        printOtherCheck(terminal, violation, report.story);
+        printShrunkViolation(terminal, report.story);
+      }
+      printRows(terminal, [['Peer', describePeer(scenario.peer)]]);
+    }
     const replay = commandLine(`replay ${output === '-' ? 'FILE' : shellQuote(output)}`);
     if (report instanceof Abandoned) {
       terminal.out(`${label('Not shrunk')}interrupted before any shorter schedule was found`);
@@ -149,8 +160,7 @@ async function shrinkTarget(
       return ExitCode.Limit;
     }
     if (report instanceof RaftSimError) throw report;
-    const story = withoutNotes(report.story, original.result.violation?.notes);
-    print(terminal, { ...report, story }, nowMs() - startMs, watch.interrupt.aborted);
+    print(terminal, report, nowMs() - startMs, watch.interrupt.aborted);
     terminal.out(`${label('Replay')}${terminal.style('cyan', replay)}`);
     if (markdown !== undefined) {
       const text = toMarkdown(report.story, replay);
@@ -159,16 +169,6 @@ async function shrinkTarget(
     }
     return ExitCode.Pass;
   });
-}
-
-/** Prints the violation of the original run. */
-function announce(terminal: Terminal, subject: RerunSubject, { violation }: RunResult): void {
-  if (violation === null) return;
-  const title = terminal.style('red', `VIOLATION of ${violation.property}`);
-  terminal.out('');
-  terminal.out(`${title} in ${printable(subject.source)}`);
-  printRows(terminal, [['Peer', describePeer(subject.scenario.peer)]]);
-  printViolation(terminal, violation, { hasRule: false });
 }
 
 /** Writes the schedule, unless the file holds one of an earlier shrink that is no longer. */
@@ -207,7 +207,7 @@ function print(
   row('Search', `${plural(runs, 'run')} in ${formatDuration(elapsedMs)}; ${minimal}`);
   if (obstacle !== null) row('Stopped', `shrinking ended early: ${printable(obstacle)}`);
   out('');
-  for (const line of counterexampleLines(terminal, story)) out(line === '' ? '' : `  ${line}`);
+  stepLines(terminal, story, MAX_STEPS).forEach(out);
   out('');
 }
 
@@ -221,16 +221,6 @@ export function toMarkdown(story: CounterexampleTrace, replay: string): string {
     `Replay: ${inlineCode(replay)}`,
     '',
   ].join('\n');
-}
-
-function counterexampleLines(terminal: Terminal, story: CounterexampleTrace): string[] {
-  const colours = { broken: 'red', reference: 'yellow', lost: 'cyan', faint: 'dim' } as const;
-  return printCounterexample(
-    story,
-    (part, text) => terminal.style(colours[part], text),
-    terminal.columns,
-    { maxSteps: MAX_STEPS, omitsTitle: true },
-  );
 }
 
 function describeSize({ decisions, schedule }: Failing): string {
