@@ -81,7 +81,7 @@ nightlyTest('a signal ends a rerun that hangs, and all reports are written', asy
   expect(code).toBe(130);
 });
 
-test('the violation precedes shrinking, and a signal leaves time for the best report so far', async () => {
+test('the headline precedes shrinking, and a signal leaves time for the best report so far', async () => {
   // The first small candidate sends the signal. The frozen repeat of the result then outlasts the
   // time that a candidate gets, and would do so again in a new worker.
   const cwd = project(`if (isSmall && !existsSync('sent')) {
@@ -97,7 +97,7 @@ const [{ wait }, cell, { kill, pid }] = [Atomics, new Int32Array(new SharedArray
   writeFileSync(path, `${head}\n${readFileSync(path, 'utf8')}`);
   const { code, out } = await runProgramAlone(FUZZ.split(' '), { cwd });
   expect(out).toMatch(
-    /^ +Violation .*^ +Original .*^shrinking$.*^ +Cause .*^Shrunk from .*early: interrupted/ms,
+    /^VIOLATION of Vote Once .*^shrinking$.*^ +Violation .*^ +Cause .*^Shrunk from .*early: interrupted.*^ +Original /ms,
   );
   expect([code, out.match(/^slow$/gm)]).toEqual([130, ['slow']]);
 });

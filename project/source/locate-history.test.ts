@@ -60,7 +60,9 @@ test('each row has the statement that acted, and its callers across an await', a
   expect(namesIn(lastRow(found, /^answers/))).toEqual(['commit', 'onAppendEntries', 'handle']);
   expect(codeAt(found.misstep.source)).toContain('resolve(true)');
   expect(found.lastWrite.source).toBe(found.misstep.source);
-  expect(findingLines(found).join('\n')).not.toMatch(/Look at|Suspect|Origin|Noticed/);
+  const lines = findingLines(found);
+  expect(lines[0]).toMatch(/^ {2}Look at {4}raft\.ts:\d+ in commit$/);
+  expect(lines.join('\n')).not.toMatch(/Suspect|Origin|Noticed/);
 });
 
 ciTest('a private field with an unusual name is followed', async () => {

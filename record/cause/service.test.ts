@@ -63,7 +63,7 @@ ciTest(
     expect(violation.notes).toBeUndefined();
     const conflict = locateConflict(new Recording(peer, cluster.schedule(), { strict: false }));
     expect(findingLines(conflict).join('\n')).toMatch(
-      /^ {2}Suspect +#\d+: n2 restarted with the snapshot[^#]+raft\.ts:\d+ in start\n[^]+History of entry 4/,
+      /^ {2}Look at +near raft\.ts:\d+ in start\n {2}Suspect +#\d+: n2 restarted with the snapshot[^#]+raft\.ts:\d+ in start\n[^]+History of entry 4/,
     );
   },
 );

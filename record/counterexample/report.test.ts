@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import * as designs from '../../sim/check/undeclared-design.ts';
 import { buildCounterexample } from './counterexample.ts';
-import { findingLines, foldDrawing, printReport, violationLines } from './report.ts';
+import { detailLines, findingLines, foldDrawing, printReport, violationLines } from './report.ts';
 import { decided, timeout } from './testing.ts';
 
 const VIOLATION = { message: 'It broke.', statement: 'It holds.', source: '§1' };
@@ -41,7 +41,8 @@ test('a row of a drawing continues below its last column, and no string is divid
 test('a traced history follows the line of a proven cause, and replaces the suspects', () => {
   const condition = { file: 'a.go', line: 9, returned: 'true' };
   const misstep = { ...side, rule: '§2', source: { ...source, condition } };
-  expect(findingLines({ misstep, history }, { columns: 50 })).toEqual([
+  expect(findingLines({ misstep, suspects: [misstep], history }, { columns: 50 })).toEqual([
+    '  Look at    a.go:2',
     '  Cause      #4: n1 cut [§2], at a.go:2',
     '             > 2 | cut(xxxxxxxxxxxxxxxxxxxxxxxx...',
     '             after a.go:9 returned true',
@@ -50,7 +51,7 @@ test('a traced history follows the line of a proven cause, and replaces the susp
     '  #4  n1  acts',
   ]);
   expect(
-    findingLines({ misstep: null, suspects: [side], history: { ...history, rows: [] } }),
+    detailLines({ misstep: null, suspects: [side], history: { ...history, rows: [] } }),
   ).toEqual([]);
   expect(findingLines(null)).toEqual([]);
 });
@@ -94,6 +95,7 @@ test('a stall says what repeats whether or not it has a history', () => {
     firstServerNumber: 0,
   };
   expect(findingLines(findings)).toEqual([
+    '  Look at    a.go:2',
     '  Repeats    a timer',
     '  Waiting    for a lock',
     '  Servers    In messages and code, n1 is server 0, n2 is 1, and so on',
@@ -126,6 +128,21 @@ test('the notes follow the sentence, and the steps of a long run are listed', ()
     '  #0  n1 election timer fires: becomes candidate in term 1',
   ]);
 });
+
+test.each([
+  [3, 1, ['Violation', 'Look at', 'Note', 'Rule']],
+  [4, 1, ['Look at', 'Violation', 'Note', 'Rule']],
+  [2, 2, ['Violation', 'Look at', 'Note', 'Rule']],
+  [3, 2, ['Look at', 'Violation', 'Note', 'Rule']],
+])(
+  'a sentence of %i lines below %i leaves the function in the first five',
+  (lines, linesAbove, labels) => {
+    const message = Array(lines).fill('x'.repeat(80)).join(' ');
+    const violation = withNotes({ ...VIOLATION, message }, designs.lateReply(1));
+    const printed = violationLines(violation, 100, { lookAt: ['  Look at    a.go:2'], linesAbove });
+    expect(printed.map((line) => line.slice(0, 13).trim()).filter(Boolean)).toEqual(labels);
+  },
+);
 
 test('a recovery has all its faults, no duration of its own, and no count of zero steps', () => {
   const healing = { forUs: 5_700_000, lost: [], faults: ['#1 a', '#2 b', '#3 c', '#4 d'] };

@@ -64,7 +64,7 @@ $&`,
   expect(out).toMatch(/writes raft\.wal \(later partly lost.*\s+append wal\.ts:\d+/);
   expect(out).toMatch(/ {2}renames raft\.wal to broken; fails to start\s+giveUp wal\.ts:\d+/);
   expect(out).toContain('process.exit was called (init)');
-  expect(out).not.toMatch(/absent|throw an error|Look at/);
+  expect(out).not.toMatch(/absent|throw an error|Look at {4}(?!near )/);
 });
 
 test('a server whose start threw is down, and its note is told once', async () => {
@@ -74,7 +74,7 @@ test('a server whose start threw is down, and its note is told once', async () =
   }`;
   const peer = writePeer('unreadable', 'raft', init);
   const out = await fuzz(peer, 1);
-  expect(out.match(/^ {2}(?:Note|Original|Rule)/gm)).toEqual(['  Note', '  Original', '  Rule']);
+  expect(out.match(/^ {2}(?:Note|Original|Rule)/gm)).toEqual(['  Note', '  Rule', '  Original']);
   expect(out).toMatch(
     /STARTS from its disk(?:, and throws|; n1 throws Error: unreadable, at \S+)\n\n/,
   );

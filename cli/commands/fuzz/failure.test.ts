@@ -25,6 +25,12 @@ function commandIn(out: string, label: string): string[] {
   return row.split(`${invocation()} `)[1]!.split(' ');
 }
 
+function labelsIn(out: string) {
+  return out.match(
+    /(?<=^ {0,2})(?:VIOLATION|Violation|Rule|Cause|History|Shrunk|Not shrunk|Counterexample|The shrunk run)\b/gm,
+  );
+}
+
 function wideLines(out: string): string[] {
   return out
     .split('\n')
@@ -34,9 +40,8 @@ function wideLines(out: string): string[] {
 test('shows the shrunk counterexample, and its commands open that run', async () => {
   const { code, out } = await fuzz();
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
-  expect(out).toMatch(
-    /^VIOLATION .*\n {2}Violation .* it had voted.*\n {2}Original .*\nAfter shrinking:\n {2}Violation /m,
-  );
+  expect(out).toMatch(/^VIOLATION .*\n {2}Violation {2}n\d voted for n\d in term 1 after/m);
+  expect(labelsIn(out)).toEqual(['VIOLATION', 'Violation', 'Rule', 'Cause', 'History', 'Shrunk']);
   expect(code).toBe(1);
   expect(out).toMatch(/^Shrunk from \d+ events to 3 steps on 2 servers:\n(?: .*\n){4}$/m);
   expect(out).not.toMatch(/^ {2}Events/m);
@@ -64,7 +69,7 @@ test('--verbose prints every step, and more commands', async () => {
   const replayed = await run(...commandIn(out, 'Replay'));
   expect([replayed.code, replayed.out]).toEqual([
     1,
-    expect.stringContaining(/#5: (.*)/.exec(out)![1]!),
+    expect.stringContaining(/^Counterexample for .*\n +(Violation .*)/m.exec(out)![1]!),
   ]);
   const saved = await run(...commandIn(out, 'Save'), '--directory', join(folder, 'saved'));
   expect(saved.code).toBe(0);
@@ -96,11 +101,32 @@ test('still reports the violation if shrinking fails', async () => {
 });
 
 test.each([
-  ['succeeds', false, ['Violation', 'Cause', 'After', 'Violation', 'Rule', 'Cause', 'History']],
-  ['fails', true, ['Violation', 'Cause', 'Rule', 'History', 'Not']],
-])('only the cause precedes a slow shrink that %s', async (_, fails, expected) => {
+  ['succeeds', false, 'Shrunk'],
+  ['fails', true, 'Not shrunk'],
+])('a slow shrink that %s leaves one report', async (_, fails, last) => {
   if (fails) writeFileSync(join(folder, '.shrunk'), 'a file');
   const isSlow = jest.spyOn(Shrinker.prototype, 'isSlow', 'get').mockReturnValue(true);
   const { out } = await fuzz().finally(() => isSlow.mockRestore());
-  expect(out.match(/(?<=^ {0,2})(?:Violation|Rule|Cause|After|History|Not)\b/gm)).toEqual(expected);
+  expect(labelsIn(out)).toEqual(['VIOLATION', 'Violation', 'Rule', 'Cause', 'History', last]);
+});
+
+test('a campaign that goes on announces the check, and tells the violation in its report', async () => {
+  const { out } = await fuzz('--max-failures', '2');
+  expect(labelsIn(out).slice(0, 4)).toEqual(['VIOLATION', 'Counterexample', 'Violation', 'Rule']);
+  expect(out).toMatch(/^Counterexample for seed \S+ \(Vote Once\)$/m);
+});
+
+test('both violations are told if the shrunk run violates another check', async () => {
+  const { shrinkForConsole } = Shrinker.prototype;
+  const spy = jest.spyOn(Shrinker.prototype, 'shrinkForConsole');
+  spy.mockImplementation(async function (report) {
+    const shrunk = await shrinkForConsole.call(this, report);
+    const { header } = shrunk.story;
+    const violation = { ...header.violation, property: 'Other', message: 'It broke.' };
+    return { ...shrunk, story: { ...shrunk.story, header: { ...header, violation } } };
+  });
+  const { out } = await fuzz().finally(() => spy.mockRestore());
+  expect(out).toMatch(
+    /^VIOLATION of Vote Once .*\n {2}Violation .* it had voted.*\nThe shrunk run violates Other instead:\n {2}Violation {2}It broke\.$/m,
+  );
 });

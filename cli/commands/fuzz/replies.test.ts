@@ -159,7 +159,7 @@ nightlyTest('the report of a stalled class has a line and a counterexample', asy
   writeFileSync(join(folder, 'peer.ts'), readFileSync('examples/class/peer.ts'));
   const args = 'fuzz --peer peer.ts --seeds 1..40 --servers 3 --jobs 1'.split(' ');
   const { out } = await runProgramAlone(args, { cwd: folder });
-  expect(out).toMatch(/VIOLATION of Liveness.*Shrunk from.*replicate raft\.ts:\d/s);
+  expect(out).toMatch(/VIOLATION of Liveness.*replicate raft\.ts:\d.*Shrunk from/s);
   // The runs before the failure say nothing about coverage.
   expect(out).not.toMatch(/Never ran|Unchecked|Not tested/);
 });

@@ -26,7 +26,7 @@ describe('raft-sim shrink', () => {
     );
     expect(out).toMatch(/After +3 decisions, 2 servers, 0 crashes/);
     expect(out).toMatch(/leaving out any one decision loses the\s+violation/);
-    expect(out).toContain('#5: n1 voted for n2 in term 1 after it had voted for n1.');
+    expect(out).toContain('Violation  n1 voted for n2 in term 1 after it had voted for n1.');
     const again = await run('replay', file);
     expect(again.code).toBe(1);
     expect(again.out).toContain('reproduced');

@@ -19,12 +19,12 @@ async function reportOf(files, options) {
     'peer.js': `import { hostRaft } from 'raft-sim/host';
       export default await hostRaft({ entry: new URL('./adapter.js', import.meta.url), ...${JSON.stringify(options)} });`,
   });
-  const { code, out } = await runProgramAlone(
+  const { code, out, err } = await runProgramAlone(
     'fuzz peer.js --jobs 1 --servers 3 --seeds 1..20'.split(' '),
     project,
   );
   expect(code).toBe(1);
-  return out;
+  return err + out;
 }
 
 const ofOneFile = (bug) =>
@@ -68,7 +68,9 @@ test('a commit that its check has accepted is not the cause of a later violation
 
 test("a program's original run is explained before it is shrunk", async () => {
   const options = optionsOf({ server: [['votedFor === null && ', '']] });
-  expect(await reportOf({}, options)).toMatch(/server\.js:\d[^]*After shrinking:/);
+  expect(await reportOf({}, options)).toMatch(
+    /until then, look at .*server\.js:\d[^]*^VIOLATION .*\n {2}Violation .*\n(?: {13}.*\n){0,2} {2}Look at .*server\.js:\d/m,
+  );
 });
 
 test('a stall names the function that handles what repeats, and lists its servers once', async () => {
