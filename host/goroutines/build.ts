@@ -16,7 +16,12 @@ import {
   type GoPackage,
   type Workspace,
 } from '../toolchain/packages.ts';
-import { importEdit, schedulingEdits } from '../toolchain/scheduling-points.ts';
+import {
+  analyseGo,
+  importEdit,
+  schedulingEdits,
+  type GoFile,
+} from '../toolchain/scheduling-points.ts';
 import { applyEdits, importsOf, tokenise, type Edit } from '../toolchain/tokens.ts';
 import {
   goFilesIn,
@@ -26,7 +31,7 @@ import {
   storeGuest,
   WASM,
 } from './compilation.ts';
-import { findApplication, STAGED_GLUE, type Glue } from './glue.ts';
+import { findApplication, STAGED_GLUE } from './glue.ts';
 import { FOREIGN, Ports, type CompileError, type Sources } from './ports.ts';
 import { ADAPTER, type FileNames } from './stacks.ts';
 import { traceEdits } from './trace-points.ts';
@@ -126,8 +131,12 @@ export function buildAdapter(request: BuildRequest): Build {
   const parent = glue?.path ?? library;
   const main = parent.startsWith('gopkg.in/') ? 'adapter' : `${parent}/raftsim_adapter`;
   const ports = new Ports(workspace, toolchain.tagsFlag, listed, SIM);
-  const sourcesOf = (each: GoPackage): Sources =>
-    ports.sourcesOf(each).map(([name, text]) => [name, each === own && edit ? edit(text) : text]);
+  const sourcesOf = (each: GoPackage): Sources => {
+    const files: Sources = ports
+      .sourcesOf(each)
+      .map(([name, text]) => [name, each === own && edit ? edit(text) : text]);
+    return each === glued ? glue!.join(files) : files;
+  };
   /** The files with all insertions, which each round of porting would otherwise repeat. */
   const staged = new Map<GoPackage, Files>();
 
@@ -135,14 +144,21 @@ export function buildAdapter(request: BuildRequest): Build {
     const tree = new Map<string, string | Uint8Array>(
       moduleFiles(workspace, main, toolchain.version, packages, glued),
     );
+    const isKept = (each: GoPackage): boolean =>
+      insertions === 'all' && !ports.changed.includes(each);
+    const due = new Map(
+      packages
+        .filter((each) => !isKept(each) || !staged.has(each))
+        .map((each) => [each, sourcesOf(each)]),
+    );
+    const parsed = insertions === 'none' ? [] : [...due.values()].flat();
+    const syntax = analyseGo(parsed.map(([, text]) => text));
     for (const each of packages) {
       const level = insertions === 'all' && !isNamed(each) ? 'scheduling' : insertions;
-      const its = each === glued ? glue : undefined;
-      const isKept = insertions === 'all' && !ports.changed.includes(each);
-      const files =
-        (isKept && staged.get(each)) ||
-        packageFiles(each, sourcesOf(each), level, isApplication(each), its);
-      if (isKept) staged.set(each, files);
+      const files = due.has(each)
+        ? packageFiles(each, due.get(each)!, level, isApplication(each), syntax)
+        : staged.get(each)!;
+      if (isKept(each)) staged.set(each, files);
       for (const [name, content] of files) tree.set(`${vendored(each)}/${name}`, content);
     }
     for (const [name, text] of Object.entries(added)) tree.set(`vendor/${library}/${name}`, text);
@@ -324,17 +340,22 @@ function packageFiles(
   own: Sources,
   insertions: Insertions,
   isApplication: boolean,
-  glue: Glue | undefined,
+  syntax: ReadonlyMap<string, GoFile>,
 ): Files {
   const { Dir = '', SFiles = [], HFiles = [], EmbedFiles = [] } = each;
   const { ImportMap = {} } = each as { readonly ImportMap?: Readonly<Record<string, string>> };
-  const edited = (glue?.join(own) ?? own).map(([name, text]): [string, string] => {
+  const edited = own.map(([name, text]): [string, string] => {
     if (insertions === 'none' && Object.keys(ImportMap).length === 0) return [name, text];
     const tokens = tokenise(text);
     // A mark at the start of a branch must precede a scheduling point there.
     const edits: Edit[] =
       insertions === 'all' ? [...traceEdits(tokens, 'Raft', isApplication).edits] : [];
-    if (insertions !== 'none') edits.push(...schedulingEdits(tokens, `${basename(Dir)}/${name}`));
+    if (insertions !== 'none')
+      edits.push(
+        ...schedulingEdits(syntax.get(text)!, `${basename(Dir)}/${name}`, (kind) =>
+          kind === 'wait' ? 'Point()' : null,
+        ),
+      );
     if (edits.length > 0) edits.push(importEdit(tokens, SIM));
     for (const { at, text: quoted } of importsOf(tokens)) {
       const target = ImportMap[quoted.slice(1, -1)];

@@ -1,5 +1,6 @@
 /** Resolves the return addresses that guest/shared/record.go records into the user's lines. */
 import type { SourceLocation, SourceNote } from '../../contract/index.ts';
+import { withoutLeading } from '../../lib/arrays.ts';
 import { withoutPackage } from '../../lib/node/go-stacks.ts';
 import type { GoCrash } from './stacks.ts';
 
@@ -10,19 +11,23 @@ export class Symbols {
   private readonly files: Readonly<Record<string, string>>;
   private readonly omitted: RegExp | undefined;
   private readonly applicationFiles: ReadonlySet<string> | undefined;
+  private readonly helperPlaces: readonly string[];
   private readonly frames = new Map<string, SourceLocation | null>();
   private readonly stacks = new Map<string, Stack>();
 
   /**
    * `files` has the absolute path of each of the user's files, by its path in stack traces. Functions
    * that match `omitted` do not count as the user's. If there is an application, `applicationFiles`
-   * has the absolute paths of its files, and the others are the library's.
+   * has the absolute paths of its files, and the others are the library's. An action at one
+   * of `helperPlaces`, which are absolute paths with lines, belongs to the caller.
    */
   constructor(
     files: Readonly<Record<string, string>>,
     omitted?: RegExp,
     applicationFiles?: ReadonlySet<string>,
+    helperPlaces: readonly string[] = [],
   ) {
+    this.helperPlaces = helperPlaces;
     this.applicationFiles = applicationFiles;
     this.files = files;
     this.omitted = omitted;
@@ -39,6 +44,8 @@ export class Symbols {
         return this.frames.get(address) ?? [];
       })
       .map((frame, i) => (i === 0 && line !== '0' ? { ...frame, line: Number(line) } : frame));
+    if (line === '0')
+      stack = withoutLeading(stack, (at) => this.helperPlaces.includes(`${at.file}:${at.line}`));
     this.stacks.set(text, stack);
     return stack;
   }

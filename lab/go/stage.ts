@@ -8,7 +8,13 @@ import type { SourceLocation } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { sharedFiles } from '../../host/goroutines/compilation.ts';
 import { traceEdits } from '../../host/goroutines/trace-points.ts';
-import { HOST, importEdit, schedulingEdits } from '../../host/toolchain/scheduling-points.ts';
+import {
+  analyseGo,
+  helperPlaces,
+  HOST,
+  importEdit,
+  schedulingEdits,
+} from '../../host/toolchain/scheduling-points.ts';
 import { persisterEdits } from './persister-edits.ts';
 import {
   DECLARES_PERSISTER,
@@ -33,6 +39,8 @@ export interface Staged {
   /** For each of the student's files, by that path: where it came from, and what reports call it. */
   readonly origins: ReadonlyMap<string, { readonly path: string; readonly name: string }>;
   readonly index: SourceIndex;
+  /** The absolute paths and lines, as `PATH:9`, at which a function only locks for its caller. */
+  readonly helperPlaces: readonly string[];
 }
 
 type StagedFile = readonly [path: string, content: string | Uint8Array];
@@ -56,6 +64,8 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
     `p${packages.findIndex((each) => each.directory === directory)}`;
   const persister = findDeclaration(packages, DECLARES_PERSISTER, 'Persister');
   const fields = persisterFields(persister.file);
+  const all = packages.flatMap((each) => each.files);
+  const syntax = analyseGo(all.map(({ text }) => text));
   for (const { directory, files: own, embedded } of packages) {
     for (const name of embedded)
       files.set(`${folderOf(directory)}/${name}`, readFileSync(join(directory, name)));
@@ -70,7 +80,11 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
         const trace = traceEdits(file.tokens);
         // A mark at the start of a branch must precede a scheduling point there.
         if (insertions === 'all') hooks.push(...trace.edits);
-        hooks.push(...schedulingEdits(file.tokens, name, 'TracedPoint'));
+        hooks.push(
+          ...schedulingEdits(syntax.get(file.text)!, name, (kind) =>
+            kind === 'wait' ? 'TracedPoint()' : null,
+          ),
+        );
         traced[path] = file.path;
         for (const { name: full, line } of directory === raft.directory ? trace.functions : []) {
           functions[full.replace('(*Raft).', '')] = { file: file.path, line, function: full };
@@ -115,7 +129,8 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
       files.set(`${OURS}/${folder}/${name}`, readFileSync(join(guest, folder, name), 'utf8'));
   }
   for (const [name, text] of moduleFiles(sources)) files.set(name, text);
-  return { files, origins, index: { files: traced, functions } };
+  const places = all.flatMap(({ path, text }) => helperPlaces(syntax.get(text)!, path));
+  return { files, origins, index: { files: traced, functions }, helperPlaces: places };
 }
 
 /** Returns the tokens of the fields of `ApplyMsg`. */

@@ -1,10 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { instrument } from './instrument.ts';
+import { analyseGo } from '../../host/toolchain/scheduling-points.ts';
+import { instrument as instrumentParsed } from './instrument.ts';
 import { policyOf } from './policy.ts';
 import { RunReader } from './records.ts';
 import type { PrintedLine, TestBuild } from './types.ts';
 
 const [COURSE, OTHER] = [true, false];
+const instrument = (text, ...rest) => instrumentParsed(text, analyseGo([text]).get(text), ...rest);
 const suiteOf = (...courseTests) => ({ courseTests });
 
 const BUILD: TestBuild = {
@@ -122,7 +124,7 @@ describe('scheduling points', () => {
 
   test('keep their identities and lines when a print is added', () => {
     const edited = instrument(text, 'raft.go', COURSE);
-    expect(points(edited)).toHaveLength(3);
+    expect(points(edited)).toHaveLength(4);
     expect(edited.split('\n')).toHaveLength(text.split('\n').length);
     const printing = text.replace('mu.Lock', 'println(1)\n$&');
     expect(points(instrument(printing, 'raft.go', COURSE))).toEqual(points(edited));
@@ -178,9 +180,11 @@ describe('scheduling points', () => {
     expect(points(instrument(text.replace('raft', 'labrpc'), 'labrpc.go', COURSE))).toEqual([
       'Tick(',
       'Tick(',
+      'Tick(',
       'Turn(',
     ]);
     expect(points(instrument(`${text}// make_config()\n`, 'raft_test.go', COURSE))).toEqual([
+      'Tick(',
       'Tick(',
       'Tick(',
       'Think(',

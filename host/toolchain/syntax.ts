@@ -1,0 +1,104 @@
+/**
+ * Parses Go with tree-sitter. Go's own parser would have to be compiled first, which takes longer than
+ * most solutions do. tree-sitter starts asynchronously, and builds are synchronous, so it runs in a
+ * child process.
+ */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { withoutStepTimeout } from '../../lib/node/program-waits.ts';
+import { cacheKey, findCached, storeCached } from './cache.ts';
+import { shippedPath } from './go.ts';
+
+/** The build copies these files of the parser's package to `dist/tree-sitter`. */
+export const PARSER_PACKAGE = '@vscode/tree-sitter-wasm';
+export const PARSER_FILES = ['tree-sitter.js', 'tree-sitter.wasm', 'tree-sitter-go.wasm'] as const;
+
+/** A node of tree-sitter-go's grammar. Keywords, punctuation and comments have none. */
+export interface GoNode {
+  readonly type: string;
+  /** Its role in its parent, such as `body`, or ''. */
+  readonly field: string;
+  /** Offsets in the file. */
+  readonly from: number;
+  readonly to: number;
+  readonly line: number;
+  readonly text: string;
+  readonly parent: GoNode | undefined;
+  readonly children: GoNode[];
+}
+
+/** `parent` is the position of an earlier row, or -1. */
+type Row = [type: string, field: string, from: number, to: number, line: number, parent: number];
+
+/** Reads a list of texts from standard input, and prints the rows of each. */
+const SCRIPT = `
+const [runtime, , grammar] = process.argv.slice(1);
+const { Parser, Language } = require(runtime);
+Parser.init().then(async () => {
+  const parser = new Parser().setLanguage(await Language.load(grammar));
+  const texts = await require('node:stream/consumers').json(process.stdin);
+  process.stdout.write(JSON.stringify(texts.map((text) => {
+    // The grammar expects a type after new, where Go 1.26 also allows a value.
+    const masked = text.replace(/\\bnew(?=\\((?!\\[|<-|(?:chan|func|interface|map|struct)\\b))/g, 'New');
+    const tree = parser.parse(masked + '\\n');
+    const [cursor, rows, parents] = [tree.walk(), [], [-1]];
+    for (;;) {
+      if (cursor.nodeIsNamed && cursor.nodeType !== 'comment') {
+        const { nodeType, currentFieldName, startIndex, endIndex, startPosition } = cursor;
+        rows.push([nodeType, currentFieldName ?? '', startIndex, endIndex, startPosition.row + 1, parents.at(-1)]);
+        if (cursor.gotoFirstChild() && parents.push(rows.length - 1)) continue;
+      }
+      while (!cursor.gotoNextSibling()) {
+        if (!cursor.gotoParent()) return tree.delete(), rows;
+        parents.pop();
+      }
+    }
+  })));
+});
+`;
+
+/**
+ * Returns the nodes of each text, with each parent before its children. It accepts any text, and leaves
+ * syntax errors to the compiler. Throws RaftSimError E_WRITE if the cache cannot be written.
+ */
+export function parseGo(texts: readonly string[]): readonly (readonly GoNode[])[] {
+  const isPackaged = !import.meta.url.endsWith('.ts');
+  const folder = isPackaged ? 'dist/tree-sitter' : `node_modules/${PARSER_PACKAGE}/wasm`;
+  const files = PARSER_FILES.map((name) => join(shippedPath(folder), name));
+  const key = cacheKey([SCRIPT, readFileSync(files[2]!), ...texts]);
+  const { path } = findCached(key) ?? storeCached(key, '.json', runParser(files, texts));
+  return (JSON.parse(readFileSync(path, 'utf8')) as Row[][]).map((rows, i) => {
+    const nodes: GoNode[] = [];
+    for (const [type, field, from, to, line, position] of rows) {
+      const [parent, text] = [nodes[position], texts[i]!.slice(from, to)];
+      const node = { type, field, from, to, line, text, parent, children: [] };
+      nodes.push(node);
+      parent?.children.push(node);
+    }
+    return nodes;
+  });
+}
+
+function runParser(files: readonly string[], texts: readonly string[]): Uint8Array {
+  const env = { ...process.env, NODE_OPTIONS: '' };
+  const options = { env, input: JSON.stringify(texts), maxBuffer: Infinity };
+  const { status, stdout, stderr, error } = withoutStepTimeout(() =>
+    spawnSync(process.execPath, ['-e', SCRIPT, '--', ...files], options),
+  );
+  if (status !== 0) throw new Error(`the parser of Go has failed: ${String(error ?? stderr)}`);
+  return stdout;
+}
+
+export function childOf(node: GoNode | undefined, field: string): GoNode | undefined {
+  return node?.children.find((child) => child.field === field);
+}
+
+/** Returns the innermost of `node` and the nodes around it that satisfies `isMeant`. */
+export function closest(
+  node: GoNode | undefined,
+  isMeant: (node: GoNode) => boolean,
+): GoNode | undefined {
+  while (node !== undefined && !isMeant(node)) node = node.parent;
+  return node;
+}
