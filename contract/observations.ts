@@ -53,6 +53,10 @@ export type Observation =
   | 'logged writes'
   /** The index at which a read is served. */
   | 'served reads'
+  /** Which input has caused the changes of a step. */
+  | 'causes of changes'
+  /** The index, term and state of each snapshot that a server takes or installs. */
+  | 'snapshots'
   /** The term, vote and snapshot that a server stores and loads. */
   | 'stored state';
 

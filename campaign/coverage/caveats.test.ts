@@ -123,6 +123,28 @@ describe('the caveats of a pass', () => {
       { totals: { timedOutReads: 1 } },
       ['minor: reads that hang (the simulator timed out 1 read)'],
     ],
+    [
+      'a solution has taken no snapshot',
+      { peer: { adapterTraits: { hidden: { snapshots: 'opaque' }, unwritten: {} } } },
+      ['major: snapshots (no run has taken one)'],
+    ],
+    [
+      'it has taken one',
+      {
+        peer: { adapterTraits: { hidden: { snapshots: 'opaque' }, unwritten: {} } },
+        totals: { ownSnapshots: 1 },
+      },
+      [],
+    ],
+    [
+      'it lacks a part that snapshots need',
+      {
+        peer: {
+          adapterTraits: { hidden: { snapshots: 'opaque' }, unwritten: { persistence: 'A' } },
+        },
+      },
+      [],
+    ],
     ['snapshots come early', { totals: { lowestSnapshot: 40 } }, []],
     [
       'ordinary runs are long enough for snapshots',

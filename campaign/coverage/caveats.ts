@@ -4,6 +4,7 @@
  */
 import { caveatsWithinRuns, type Caveat, type GapName } from '../../contract/caveat.ts';
 import type { Peer } from '../../contract/peer.ts';
+import { isLabSolution } from '../../record/format/checks.ts';
 import { plural } from '../../record/format/format.ts';
 import { adaptive } from '../../scenarios/adaptive.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
@@ -72,10 +73,6 @@ function isUsers(peer: Peer): boolean {
   return !isBuiltInPeer(peer) && !isLabSolution(peer) && !isLibrary(peer);
 }
 
-function isLabSolution({ adapterTraits }: Peer): boolean {
-  return adapterTraits?.unwritten !== undefined;
-}
-
 function isLibrary({ adapterTraits }: Peer): boolean {
   return adapterTraits?.recogniser !== undefined;
 }
@@ -135,6 +132,7 @@ const ADVISED_THRESHOLD = 20;
 function ofReach({ peer, checks, sums, campaign }: Pass): Candidates {
   if (campaign === undefined) return [];
   const { scenario, unreached } = campaign;
+  const { hidden, unwritten = {} } = peer.adapterTraits ?? {};
   const ordinaryLength = Math.max(ADVISED_THRESHOLD, sums.committed / sums.runs);
   return [
     {
@@ -143,6 +141,10 @@ function ofReach({ peer, checks, sums, campaign }: Pass): Candidates {
       isMinor: true,
     },
     ...listGaps(unreached, scenario.name).map(({ caveat }) => caveat),
+    // No check sees these snapshots, so only their count tells. An unwritten part is named by itself.
+    hidden?.snapshots !== undefined &&
+      sums.ownSnapshots === 0 &&
+      Object.keys(unwritten).length === 0 && { names: ['snapshots'], why: 'no run has taken one' },
     // The view of a lab solution shows none of its snapshots, and the simulator chooses when it takes one.
     !isLabSolution(peer) &&
       sums.lowestSnapshot > 2 * ordinaryLength && {

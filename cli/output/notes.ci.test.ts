@@ -29,7 +29,7 @@ test.each(['fuzz --no-shrink --seeds', 'replay'])(
     const { code, text } = await run(`${command} adaptive-5:1 --servers 3`);
     expect(code).toBe(1);
     expect(text).toMatch(
-      /Violation [^.]*\. Note A safe Raft may violate .*--without "Leader Truth"/,
+      /Violation [^.]*\. Look at .* Note A safe Raft may violate .*--without "Leader Truth"/,
     );
     expect(text).toContain('wrong answer from `show().leader`');
   },
@@ -43,7 +43,7 @@ test('a pass shows a wrong answer too', async () => {
 
 test('a read without a quorum has the note on leases', async () => {
   const run = project('examples/class', 'adapter.ts', '() => raft.read()', '() => {}');
-  expect((await run('replay adaptive-5:1 --servers 3')).text).toContain(
-    'committed a write. Note If a lease',
+  expect((await run('replay adaptive-5:1 --servers 3')).text).toMatch(
+    /committed a write\. (?:Look at .* )?Note If a lease/,
   );
 });

@@ -67,14 +67,14 @@ $&`,
   expect(out).not.toMatch(/absent|throw an error|Look at {4}(?!near )/);
 });
 
-test('a server whose start threw is down, and its note is told once', async () => {
+test('a server whose start threw is down, and a note on only the original run is not told', async () => {
   const init = `init(config, disk) {
     if (disk.entries.length > 0) throw new Error('unreadable');
     return raft.init(config, disk);
   }`;
   const peer = writePeer('unreadable', 'raft', init);
   const out = await fuzz(peer, 1);
-  expect(out.match(/^ {2}(?:Note|Original|Rule)/gm)).toEqual(['  Note', '  Rule', '  Original']);
+  expect(out.match(/^ {2}(?:Note|Original|Rule)/gm)).toEqual(['  Rule', '  Original']);
   expect(out).toMatch(
     /STARTS from its disk(?:, and throws|; n1 throws Error: unreadable, at \S+)\n\n/,
   );
