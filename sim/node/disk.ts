@@ -259,6 +259,11 @@ export class Disk {
     return this.pending.length === 0 ? 0 : this.pending[0]!.token;
   }
 
+  /** The writes of the oldest step that is pending. @internal */
+  get oldestWrites(): readonly Write[] {
+    return this.pending[0]?.effects.filter(isWrite) ?? [];
+  }
+
   /** The tokens of all pending writes, oldest first. */
   get pendingTokens(): readonly WriteToken[] {
     return this.pending.map(({ token }) => token);

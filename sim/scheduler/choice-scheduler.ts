@@ -73,6 +73,8 @@ export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Sched
       node.backlog.push(this.due.shift()!);
       return this.pop();
     }
+    const crash = due.kind === EventKind.Persisted ? this.interrupt?.(due) : null;
+    if (crash) return crash;
     const timeUs = this.atOnceUs();
     const leaseEnd = leaseEndBefore(this.world.nodes, due, timeUs);
     if (leaseEnd !== null) return leaseEnd;
@@ -95,6 +97,9 @@ export abstract class ChoiceScheduler<S, M extends PeerMessage> implements Sched
 
   /** Returns the event of the next choice, or null if none is left. */
   protected abstract choose(): SimEvent | null;
+
+  /** May return a crash that comes before the immediate write `due`, which is then stale. */
+  protected interrupt?(due: SimEvent): SimEvent | null;
 
   /** The times of an immediate event and of the start of the heal phase. */
   protected abstract atOnceUs(): Us;
