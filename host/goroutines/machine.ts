@@ -19,6 +19,7 @@ import { describeWaits, toGoCrash, type FileNames } from './stacks.ts';
 /** The inputs and outputs that all guests have. */
 const [STACKS, TRACE, FRAME] = [64, 65, 66];
 export const WARNING = 68;
+const VARIANT = 69;
 /** Added to an input whose actions are to be recorded. */
 export const TRACED = 256;
 /**
@@ -190,6 +191,11 @@ export class Machine {
     const whole = prefix === '' ? data : new Uint8Array(this.buffer, this.address, size);
     this.log.add(whole, kind, a, b, nowNs, seed);
     return at;
+  }
+
+  /** Makes later steps pause and order their goroutines in another way, unless `variant` is 0. */
+  varyPauses(variant = 0): void {
+    if (variant !== 0) this.step(VARIANT, variant, 0, '', new Uint8Array(), 0, 0);
   }
 
   /** Groups the user's goroutines by where they wait. */

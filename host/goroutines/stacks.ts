@@ -27,6 +27,8 @@ export class GoCrash extends PlacedError {
   sources: readonly SourceNote[] | undefined;
   /** What the guest has printed in its last step. */
   output = '';
+  /** The lines of that output before Go's own report. */
+  printed: readonly string[] = [];
 
   constructor(name: string, message: string, frames: readonly NamedFrame[] = []) {
     super(message, describeFrames(frames));
@@ -38,15 +40,15 @@ export class GoCrash extends PlacedError {
 }
 
 /** Explains why a guest stopped, from what it has printed and from the engine's error. */
-export function toGoCrash(printed: string, error: unknown, names: FileNames): GoCrash {
-  const crash = crashIn(withoutMarks(printed), error, names);
-  crash.output = printed;
-  return crash;
+export function toGoCrash(output: string, error: unknown, names: FileNames): GoCrash {
+  // A print without a final newline runs into the report.
+  const text = withoutMarks(output).replace(/(?<!^|\n)(?=(?:panic|fatal error): )/, '\n');
+  const lines = splitLines(text);
+  const printed = lines.slice(0, findCrash(lines)?.start);
+  return Object.assign(crashIn(lines, error, names), { output, printed });
 }
 
-function crashIn(printed: string, error: unknown, names: FileNames): GoCrash {
-  // A print without a final newline runs into the report.
-  const lines = splitLines(printed.replace(/(?<!^|\n)(?=(?:panic|fatal error): )/, '\n'));
+function crashIn(lines: readonly string[], error: unknown, names: FileNames): GoCrash {
   const crash = findCrash(lines);
   if (crash === null) return engineCrash(error, names);
   const [name = '', ...rest] = crash.reason.split(': ');

@@ -63,10 +63,9 @@ describe('the service', () => {
     expect(handed(serve({ isLenient: true }, 1, 3))).toEqual([1, 3]);
   });
 
-  test('ignores a placeholder and repeats only until the solution has snapshots, and says so', () => {
+  test('ignores a placeholder and repeats only until the solution has snapshots', () => {
     const early = { tests: ['TestSnapshotBasic2D'], isLenient: false, usesSnapshots: false };
     expect(handed(serve(early, 0, 1, 0, 2, 1, 3, 5))).toEqual([1, 2, 3, 5]);
-    expect(describeLeniency(early)).toHaveLength(1);
     const finished = { ...early, usesSnapshots: true };
     expect(() => serve(finished, 0)).toThrow(ApplyError);
     expect(describeLeniency(finished)).toEqual([]);

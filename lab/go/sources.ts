@@ -242,7 +242,11 @@ function editionOf(packages: readonly Package[]): Edition {
   const hasSnapshots = files.some(({ code }) =>
     /\) Snapshot \( \w+ int , \w+ \[ \] byte \)/.test(code),
   );
-  const usesSnapshots = files.some(usesSnapshot);
+  const reads = [...own.matchAll(/\bos \. (?:Getenv|LookupEnv) \( "(\w+)"/g)];
+  const common = {
+    usesSnapshots: files.some(usesSnapshot),
+    ...(reads.length > 0 && { variables: [...new Set(reads.map(([, name]) => name!))] }),
+  };
   const hasOldPersister =
     /\) SaveStateAndSnapshot \(/.test(own) && !/Persister \) Save \(/.test(own);
   if (present.length > 0) {
@@ -250,12 +254,13 @@ function editionOf(packages: readonly Package[]): Edition {
     const isLenient = hasService && !/\) ingestSnap \(/.test(course);
     const raftLab =
       declared.filter(([, , lab]) => lab === '3').length * 2 > declared.length ? 3 : 2;
-    return { raftLab, tests: present, isLenient, usesSnapshots };
+    return { raftLab, tests: present, isLenient, ...common };
   }
   // The course's tests are absent, so the skeleton's features decide.
   const tests = known.filter(
     (name) =>
-      (hasSnapshots || !name.endsWith('2D')) && !(hasOldPersister && ADDED_AFTER_2021.test(name)),
+      (hasSnapshots || !hasOldPersister || !name.endsWith('2D')) &&
+      !(hasOldPersister && ADDED_AFTER_2021.test(name)),
   );
-  return { raftLab: hasOldPersister ? 2 : 3, tests, isLenient: hasOldPersister, usesSnapshots };
+  return { raftLab: hasOldPersister ? 2 : 3, tests, isLenient: hasOldPersister, ...common };
 }

@@ -287,7 +287,8 @@ func init() {
 				}
 			}
 		}
-		return ${HOST}.Server{Raft: server, Start: start, GetState: getState, ReadApplyCh: read}
+		hasKill := reflect.TypeOf(&server).Elem().Implements(reflect.TypeOf(new(interface{ Kill() })).Elem())
+		return ${HOST}.Server{Raft: server, HasKill: hasKill, Start: start, GetState: getState, ReadApplyCh: read}
 	}
 }
 

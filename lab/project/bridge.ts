@@ -39,11 +39,18 @@ export async function bridge(
   return { peer: toPeer(classSolution(toFactory(exported as MakeRaft))), stepped };
 }
 
-/** Says on standard error which checks cannot read the solution. */
+/** Says on standard error what the trial run has noticed, and which checks cannot read the solution. */
 function toPeer(solution: Solution): Peer {
   const calibration = calibrate(solution);
+  const { edition } = solution;
+  const unseen = (edition.variables ?? [])
+    .filter((name) => process.env[name] !== undefined)
+    .map(
+      (name) =>
+        `your solution sees no environment variable here, so ${name} has no effect; set its value in the code`,
+    );
   if (isMainThread)
-    for (const each of [...describeLeniency(solution.edition), ...calibration.warnings])
+    for (const each of [...describeLeniency(edition), ...calibration.warnings, ...unseen])
       process.stderr.write(`warning: ${printable(each)}\n`);
   return bridgedPeer(solution, calibration);
 }

@@ -27,6 +27,7 @@ const (
 	inFrame
 	outText
 	outWarning
+	inVariant
 	// traced is added to an input whose actions are to be recorded.
 	traced = 1 << 8
 )
@@ -71,10 +72,21 @@ func exportedStep(kind int32, a, b float64, size int32, nowNs float64, seed uint
 		emit(outText, 0, 0, trace)
 	case inFrame:
 		emit(outText, 0, 0, appendFrame(nil, uintptr(a)))
+	case inVariant:
+		variant = runtime.SimStream(a)
 	default:
 		step(int(kind&^traced), int(a), int(b), input[:size], origin+int64(nowNs), seed)
 	}
 	return finish()
+}
+
+// variant changes the pauses and the order of goroutines, and no random number of the server's own.
+var variant runtime.SimStream
+
+// seedStep begins a step.
+func seedStep(seed uint32) {
+	runtime.SimSeed(seed)
+	runtime.SimOrder += variant
 }
 
 // resume continues the goroutines that paused in an earlier step, after the input has had its turn.

@@ -79,7 +79,7 @@ func step(kind, a, b int, data []byte, until int64, seed uint32) {
 		clockOffset, sharesClock = 1000*int64(a), true
 		return
 	}
-	runtime.SimSeed(seed)
+	seedStep(seed)
 	trace = trace[:0]
 	if kind != inAdvance {
 		// No two steps see the same time.

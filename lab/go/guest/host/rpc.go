@@ -5,6 +5,7 @@ package host
 import (
 	"bytes"
 	"encoding/binary"
+	"fmt"
 	"reflect"
 	"strings"
 	"unsafe"
@@ -27,6 +28,13 @@ func (e *ClientEnd) Call(method string, args any, reply any) bool {
 	service, name, _ := strings.Cut(method, ".")
 	if raft != nil && (service != serviceName || handlers[name] == nil) {
 		panic("labrpc: " + method + " is not an RPC handler of " + serviceName)
+	}
+	// labrpc decodes the arguments into the caller's type, and passes them to the handler as that.
+	if h, given := handlers[name], reflect.TypeOf(args); h != nil && !h.takes(given) {
+		panic(fmt.Sprintf("labrpc: %s takes %v, but was called with %v", method, h.method.Type().In(1), given))
+	}
+	if reflect.ValueOf(reply).Kind() != reflect.Pointer {
+		panic("labrpc: the reply of " + method + " is not a pointer")
 	}
 	request, err := labgob.Append(scratch[:0], reflect.ValueOf(args))
 	if err != nil {
@@ -73,6 +81,10 @@ type handler struct {
 	args, reply reflect.Type
 	// direct is the method, if its receiver and both arguments are pointers.
 	direct func(raft, args, reply unsafe.Pointer)
+}
+
+func (h *handler) takes(given reflect.Type) bool {
+	return given != nil && given.AssignableTo(h.method.Type().In(1))
 }
 
 var (
