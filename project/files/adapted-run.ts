@@ -2,6 +2,8 @@
 import type { Peer } from '../../contract/peer.ts';
 import { adaptations, type Adaptation } from '../../search/adapt/adapt.ts';
 import { isInput } from '../../search/adapt/goal.ts';
+import { isRecordedCheck } from '../../sim/check/external-checks.ts';
+import { resolveOptions } from '../../sim/peer/peer-options.ts';
 import { unobserved } from '../../sim/peer/printing.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
@@ -15,6 +17,8 @@ export interface AdaptedRuns {
 }
 
 const OTHER_TIMINGS = 4;
+/** Other pauses are tried until either limit is reached. */
+const OTHER_PAUSES = { runs: 200, events: 50_000 };
 
 /** A command adapts a file when it opens it, and asks again when it judges the run. */
 const known = new WeakMap<Schedule, { readonly peer: Peer; readonly runs: AdaptedRuns }>();
@@ -39,10 +43,35 @@ export function adaptFile(
       if (failing !== undefined) return { failing, passing };
       passing.push(each);
     }
-    return { failing: null, passing };
+    return { failing: withOtherPauses(peer, schedule, expect!, beforeRun), passing };
   });
   known.set(schedule, { peer, runs });
   return runs;
+}
+
+/**
+ * Each pause of a goroutine is drawn in turn, so one scheduling point more or less moves all later ones. An edit of
+ * the code or an upgrade can do that. Returns the run with other pauses that violates the same check, if there is one.
+ */
+function withOtherPauses(
+  peer: Peer,
+  schedule: Schedule,
+  { property }: Expectation,
+  beforeRun: () => void,
+): Schedule | null {
+  const { config } = schedule;
+  const options = resolveOptions({ name: peer.name, options: peer.options ?? {} }, config.options);
+  if (peer.adapterTraits?.mayPause?.(options) !== true) return null;
+  let events = 0;
+  for (let pauseVariant = 1; pauseVariant <= OTHER_PAUSES.runs; pauseVariant++) {
+    const other = { ...schedule, config: { ...config, pauseVariant } };
+    beforeRun();
+    const result = runSchedule(peer, other);
+    if (result.violation !== null && isRecordedCheck(result.violation.property, property))
+      return other;
+    if ((events += result.events) > OTHER_PAUSES.events) break;
+  }
+  return null;
 }
 
 /** A stall may depend on the delays in its heal phase, which almost any edit draws anew. */
