@@ -1,6 +1,5 @@
 /** Prints the details of a failed lab run, for both single-seed runs and campaigns. */
 import type { LabFailureReport } from '../campaign/failure.ts';
-import { currentSetup } from '../../project/config/under-test.ts';
 import { describeOpenCall } from '../acts/act-trace.ts';
 import { printDebugCommands } from '../../cli/commands/fuzz/failure.ts';
 import type { OpenCall } from '../acts/act.ts';
@@ -10,7 +9,6 @@ import { printConflict, printDisabled } from '../../cli/output/violation.ts';
 import { printUnwritten } from '../../cli/output/campaign.ts';
 import { ruleOptions } from '../../project/files/run-arguments.ts';
 import { commandLine } from '../../cli/output/command-lines.ts';
-import { hasGoTests } from '../native/index.ts';
 import { shellQuote } from '../../cli/output/format.ts';
 import { ITEM, printRows, type Row } from '../../cli/output/report.ts';
 import type { Terminal } from '../../cli/output/terminal.ts';
@@ -45,19 +43,6 @@ export function replayCommand({ test, seed, artefact, without }: LabFailureRepor
   return artefact === null
     ? traceCommand({ test: test.name, seed }, without)
     : commandLine(`replay ${shellQuote(artefact)}`);
-}
-
-/** Recommends the tests in the directory of a Go solution, if it has any. */
-export function ownTestsRows(): readonly Row[] {
-  const { peer } = currentSetup();
-  if (peer?.go === undefined || !hasGoTests(peer.module.path)) return [];
-  return [
-    [
-      'Own tests',
-      "these were raft-sim's port of the tests; your directory's own decide the grade:",
-    ],
-    ['', commandLine('lab --own-tests --seeds 1..100'), 'cyan'],
-  ];
 }
 
 /** Prints the violated invariant, the last events, and the commands to investigate further. */

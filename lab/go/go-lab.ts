@@ -36,5 +36,6 @@ export async function goLab(
     import('./build.ts'),
     import('./solution.ts'),
   ]);
-  return loadGo(path, buildGo(path), fields);
+  // `lab` looks for Go's tests in the directory of a configuration's peer.
+  return Object.assign(loadGo(path, buildGo(path), fields), { directory: path });
 }

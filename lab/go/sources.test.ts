@@ -3,8 +3,9 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { patchedLibrary } from '../../host/goroutines/runtime-patches.ts';
+import { LAB_TESTS } from '../suite/index.ts';
 import { digestOf } from './digest.ts';
-import { readSources, type Sources } from './sources.ts';
+import { readSources, testsBesidePort, type Sources } from './sources.ts';
 import { stage } from './stage.ts';
 
 const GUEST = 'lab/go/guest';
@@ -31,6 +32,9 @@ const persister = (name: string, method: string): string =>
   `package ${name}\ntype Persister struct {\nraftstate []byte\nsnapshot []byte\n}\nfunc (ps *Persister) ${method}(s []byte) {\nps.raftstate = s\n}\n`;
 const tests = (...names: string[]): string =>
   `package raft\n${names.map((name) => `func ${name}(t *testing.T) {}\n`).join('')}`;
+/** Enough of the course's tests to count as them, under their names of 2022. */
+const COURSE = LAB_TESTS.slice(0, 11).map(({ name }) => name);
+const COURSE_OF_2024 = COURSE.map((name) => name.replace(/2(?=.$)/, '3'));
 const CONFIG = 'package raft\nfunc make_config(t *testing.T) {}\n';
 
 describe("a solution's digest", () => {
@@ -61,11 +65,11 @@ describe('the edition follows from the files:', () => {
     const { edition } = read({
       'raft/raft.go': raft(),
       'raft/config.go': CONFIG,
-      'raft/test_test.go': tests('TestBasicAgree2B', 'For2023TestLeaderFailure2B', 'TestOwn2B'),
+      'raft/test_test.go': tests(...COURSE, 'For2023TestCount2B', 'TestOwn2B'),
     });
     expect(edition).toEqual({
       raftLab: 2,
-      tests: ['TestBasicAgree2B'],
+      tests: COURSE,
       isLenient: true,
       usesSnapshots: false,
     });
@@ -75,11 +79,11 @@ describe('the edition follows from the files:', () => {
     const { edition } = read({
       'raft/raft.go': raft(),
       'raft/config.go': `${CONFIG}func (cfg *config) ingestSnap() {}\n`,
-      'raft/test_test.go': tests('TestSnapshotInit3D'),
+      'raft/test_test.go': tests(...COURSE_OF_2024, 'TestSnapshotInit3D'),
     });
     expect(edition).toEqual({
       raftLab: 3,
-      tests: ['TestSnapshotInit2D'],
+      tests: [...COURSE, 'TestSnapshotInit2D'],
       isLenient: false,
       usesSnapshots: false,
     });
@@ -104,6 +108,30 @@ describe('the edition follows from the files:', () => {
     };
     const { raftLab, tests: names } = read(files).edition;
     expect([raftLab, names.length, names.at(-1)]).toEqual([2, 19, 'TestUnreliableChurn2C']);
+  });
+});
+
+describe('the port runs', () => {
+  const solution = raft('"lab/labrpc"', 'var peers []*labrpc.ClientEnd\n');
+  const beside = (files, code = solution) => testsBesidePort(tree({ 'raft.go': code, ...files }));
+
+  test("beside a student's tests, whatever they and their file are called", () => {
+    const own = ['TestInitialElection3A', 'TestMine'];
+    const text = `${tests(...own)}func TestMain(m *testing.M) {}\n`;
+    expect(beside({ 'test_test.go': text })).toEqual(own);
+    const { edition } = read({ 'raft/raft.go': raft(), 'raft/test_test.go': text });
+    expect(edition.tests).toContain('TestFigure82C');
+  });
+
+  test("if the course's tests are commented out or may be excluded", () => {
+    expect(beside({ 'a_test.go': `/*\n${tests(...COURSE)}*/` })).toEqual([]);
+    expect(beside({ 'a_test.go': `//go:build ignore\n${tests(...COURSE)}` })).toEqual(COURSE);
+  });
+
+  test("neither beside the course's tests, in any files, nor for another package", () => {
+    const [some, more] = [COURSE_OF_2024.slice(0, 5), COURSE_OF_2024.slice(5)];
+    expect(beside({ 'a_test.go': tests(...some), 'b_test.go': tests(...more) })).toBeNull();
+    expect(beside({ 'a_test.go': tests('TestMine') }, raft())).toBeNull();
   });
 });
 

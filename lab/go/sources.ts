@@ -230,15 +230,39 @@ function usesSnapshot({ tokens }: SourceFile): boolean {
   });
 }
 
+/**
+ * Returns the course's tests that `code` declares, under their names of 2022. Every edition has far more than ten, so
+ * fewer are a student's own or a part of the course's, and the result is then empty.
+ */
+function courseTestsIn(code: string): readonly string[] {
+  const names = testsIn(code).map((name) => name.replace(/3(?=[A-D]$)/, '2'));
+  const present = LAB_TESTS.flatMap(({ name }) => (names.includes(name) ? name : []));
+  return present.length > 10 ? present : [];
+}
+
+function testsIn(code: string): readonly string[] {
+  return code.match(/(?<=\bfunc )Test\S*(?= \( (?:\S+ )?\* (?:\S+ \. )?T )/g) ?? [];
+}
+
+/** Returns the names of the Go tests in `directory` if it holds a Raft that lacks the course's, or else null. It needs no Go. */
+export function testsBesidePort(directory: string): readonly string[] | null {
+  const files = readGoFiles(resolve(directory), directory);
+  const tests = files.filter(({ path }) => path.endsWith('_test.go'));
+  // A build constraint may keep the course's tests from running.
+  const certain = tests.filter(({ text }) => !/^\/\/ ?(?:go:|\+)build /m.test(text));
+  const isRaft = [DECLARES_MAKE, /\bClientEnd\b/].every((sign) =>
+    files.some(({ code }) => sign.test(code)),
+  );
+  const hasCourses = courseTestsIn(certain.map(({ code }) => code).join('\n')).length > 0;
+  return isRaft && !hasCourses ? tests.flatMap(({ code }) => testsIn(code)) : null;
+}
+
 function editionOf(packages: readonly Package[]): Edition {
   const { files, tester } = packages[0]!;
   const own = packages.flatMap((each) => each.files.map(({ code }) => code)).join('\n');
   const course = tester.map(({ code }) => code).join('\n');
-  const declared = [...course.matchAll(/\bfunc (Test\w+)([23])([A-D]) \(/g)];
   const known = LAB_TESTS.map(({ name }) => name);
-  const present = known.filter((name) =>
-    declared.some(([, stem, , part]) => `${stem}2${part}` === name),
-  );
+  const present = courseTestsIn(course);
   const hasSnapshots = files.some(({ code }) =>
     /\) Snapshot \( \w+ int , \w+ \[ \] byte \)/.test(code),
   );
@@ -253,7 +277,7 @@ function editionOf(packages: readonly Package[]): Edition {
     const hasService = /\bfunc (?:make_config|makeConfig) /.test(course);
     const isLenient = hasService && !/\) ingestSnap \(/.test(course);
     const raftLab =
-      declared.filter(([, , lab]) => lab === '3').length * 2 > declared.length ? 3 : 2;
+      present.filter((name) => testsIn(course).includes(name)).length * 2 < present.length ? 3 : 2;
     return { raftLab, tests: present, isLenient, ...common };
   }
   // The course's tests are absent, so the skeleton's features decide.

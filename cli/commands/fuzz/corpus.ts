@@ -9,11 +9,12 @@ import {
 import { corpusDigest } from '../../../campaign/kinds/fuzz/definition.ts';
 import { printable } from '../../../lib/errors.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
-import { currentSetup } from '../../../project/config/under-test.ts';
+import { currentSetup, fileOfPeer } from '../../../project/config/under-test.ts';
 import { usageError } from '../../options/parse.ts';
 import { plural } from '../../output/format.ts';
 import { foldersCalled, homeOf } from '../../../campaign/failures/stored.ts';
 import { failingStray, isBuiltIn, type Judging } from '../../../campaign/failures/strays.ts';
+import { otherPeerError } from '../../../project/files/recorded-peer.ts';
 
 /** The regressions that a campaign replays before its seeds. */
 export interface Corpus {
@@ -27,7 +28,8 @@ export interface Corpus {
  * Reads the regressions for `scenario` from `directory`, or else from the default directories that exist. They
  * include any file of another peer that this one fails. The outcome includes what they have found, so a campaign
  * that has started passes their digest as `before`.
- * Throws RaftSimError if a file is malformed, and E_USAGE if the regressions have changed.
+ * Throws RaftSimError if a file is malformed or only the built-in Raft is loaded for it, and E_USAGE if the
+ * regressions have changed.
  */
 export function loadCorpus(
   scenario: Scenario,
@@ -70,10 +72,14 @@ function corpusIn(
       }
     }
   }
+  // A user who has forgotten `--peer` would get a pass of the built-in Raft.
+  const users = others.find(({ file }) => file.peer.file !== undefined);
+  if (users !== undefined && fileOfPeer(scenario.peer) === undefined)
+    throw otherPeerError(users.file.peer, 'the built-in Raft', users.path);
   return { regressions, digest: corpusDigest(regressions), skipped: describeOthers(others) };
 }
 
-/** Names the peers of `others`, because a user who forgot `--peer` has tested the wrong one. */
+/** Names the peers of `others`, because the user may have tested the wrong one. */
 function describeOthers(others: readonly Regression[]): readonly string[] {
   const peers = others.map(({ file: { peer } }) =>
     peer.file === undefined

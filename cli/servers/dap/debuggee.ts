@@ -139,7 +139,8 @@ export async function launch(
       : `--${name}=${toPath(value)}${/^file:[^#]*(#.*)/.exec(value)?.[1] ?? ''}`,
   );
   const args = ['dap', ...process.argv.slice(3), ...options];
-  await loadSetup(args);
+  const scenario = named.scenario === undefined ? [] : ['--scenario', named.scenario];
+  await loadSetup([...args, ...scenario, String(named.run ?? '')]);
   const notes: string[] = [];
   const run =
     named.run ?? (await openNewestFailure({ err: (line) => void notes.push(line) }, args));

@@ -8,6 +8,7 @@ export interface LabFlags extends ShardFlags {
   readonly seeds: SeedRange;
   readonly jobs: number;
   readonly trace?: true;
+  readonly ownTests?: true;
   readonly race?: true;
   readonly time?: number;
   readonly resume?: string | true;

@@ -39,7 +39,7 @@ import { checkTrace, type LabFlags } from '../options/flags.ts';
 import { reportStored } from '../../../cli/commands/fuzz/stored.ts';
 import { givenOptions, toSeedSet, usage } from '../../../cli/options/parse.ts';
 import { Reporters } from '../../../cli/options/reporters.ts';
-import { printRestart } from '../../../cli/options/shard.ts';
+import { givenFailures, printRestart, resultsDirectory } from '../../../cli/options/shard.ts';
 import { printInputGap, printUnwritten } from '../../../cli/output/campaign.ts';
 import type { ExitCode } from '../../../cli/output/exit-codes.ts';
 import { grouped, plural } from '../../../cli/output/format.ts';
@@ -77,22 +77,24 @@ interface Prepared {
   readonly resumed: { readonly name: string; readonly state: OwnTestsState } | null;
 }
 
-/** `results` is the directory for the result, or null to keep none. Returns the exit code. */
+/** Runs the tests that `words` select, and returns the exit code. The options in `ignored` are the port's. */
 export async function runOwnTestsCommand(
   terminal: Terminal,
   command: Command,
-  results: string | null,
+  words: readonly string[],
+  flags: LabFlags,
+  ignored: readonly string[] = [],
 ): Promise<ExitCode> {
-  const flags = command.opts<LabFlags>();
+  const results = resultsDirectory(flags, givenFailures(command));
   const { seeds, race = false } = flags;
   if (flags.trace === true) {
     allowOnly(command, TRACE_OPTIONS, '--trace');
     const build = await buildOwnTests({ race });
-    const tests = selectTests(command.args, build.tests);
+    const tests = selectTests(words, build.tests);
     checkTrace(tests.length, seeds.first === seeds.last);
     return traceTest(terminal, build, { test: tests[0]!, seed: seeds.first });
   }
-  allowOnly(command, OPTIONS);
+  allowOnly(command, [...OPTIONS, ...ignored]);
   const reporters = new Reporters(terminal, flags.reporter);
   const directory = results ?? flags.failures ?? 'failures';
   const journal =
@@ -101,7 +103,7 @@ export async function runOwnTestsCommand(
     return reportStored(terminal, [journal], flags);
   const prepared =
     journal === undefined
-      ? await start(terminal, command, directory, results !== null)
+      ? await start(terminal, command, words, directory, results !== null)
       : await resume(terminal, command, journal);
   return conduct(terminal, prepared, flags.jobs, reporters);
 }
@@ -114,19 +116,24 @@ export function selectTests(words: readonly string[], all: readonly string[]): r
   if (words.length === 0) return all;
   const selected = words.flatMap((word) => {
     if (all.includes(word)) return [word];
-    const found = all.filter((name) => name.toLowerCase().includes(word.toLowerCase()));
-    if (found.length > 0 && word !== '') return found;
+    const found = all.filter((name) => hasMatch(word, [name]));
+    if (found.length > 0) return found;
     const hint = didYouMean(word, all, `The tests are ${abridge(all, 40)}.`);
     throw usage('lab', word, "the name of one of the directory's tests, or a part of one", hint);
   });
   return all.filter((name) => selected.includes(name));
 }
 
-function requestOf(command: Command, build: TestBuild): OwnTestsRequest {
+/** Whether `word` selects any of the tests. */
+export function hasMatch(word: string, tests: readonly string[]): boolean {
+  return word !== '' && tests.some((name) => name.toLowerCase().includes(word.toLowerCase()));
+}
+
+function requestOf(command: Command, words: readonly string[], build: TestBuild): OwnTestsRequest {
   const { seeds, shard, time, race = false, maxFailures = MAX_FAILURES } = command.opts<LabFlags>();
   const isOpen = time !== undefined && !givenOptions(command).includes('--seeds');
   return {
-    tests: selectTests(command.args, build.tests),
+    tests: selectTests(words, build.tests),
     ...toSeedSet(isOpen ? { ...seeds, last: undefined } : seeds),
     shard,
     toolchain: build.toolchain,
@@ -140,6 +147,7 @@ function requestOf(command: Command, build: TestBuild): OwnTestsRequest {
 async function start(
   terminal: Terminal,
   command: Command,
+  words: readonly string[],
   directory: string,
   isResult: boolean,
 ): Promise<Prepared> {
@@ -148,7 +156,7 @@ async function start(
     throw usage('--seeds', `${seeds.first}..`, 'a range that ends, or --time, to keep a result');
   }
   const build = await buildOwnTests({ race });
-  const request = requestOf(command, build);
+  const request = requestOf(command, words, build);
   const resumed = isResult
     ? reserveResult(directory, ownTestsKind, { peer: OWN_TESTS, request }, open, (name, reason) =>
         printRestart(terminal, name, reason),
@@ -173,7 +181,7 @@ async function resume(terminal: Terminal, command: Command, path: string): Promi
       hint: 'Undo the edit, or start a new campaign without --resume.',
     });
   }
-  const asked = requestOf(command, build);
+  const asked = requestOf(command, command.args, build);
   if (asked.toolchain !== stored.toolchain)
     throw divergedError(path, asked.toolchain, stored.toolchain);
   requireSameOptions(command, asked, stored, path);
