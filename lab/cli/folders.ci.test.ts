@@ -54,7 +54,8 @@ describeWithGo("a Raft with tests of its own, and without the course's", () => {
 
   test('opens the newest failure of its folder from above', async () => {
     rmSync(join(root, 'failures'), { recursive: true, force: true });
-    expect((await type(join(root, 'raft'), 'lab Mine')).text).not.toContain('Port');
+    const { text } = await type(join(root, 'raft'), 'lab Mine');
+    expect([text.includes('Port'), text.includes(' --peer . ')]).toEqual([false, true]);
     expect((await type(root, 'replay')).text).toContain('reproduced: the same run');
   });
 
