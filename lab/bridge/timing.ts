@@ -24,6 +24,9 @@ const MESSAGES_PER_RESUME = 4;
 /** Raft needs timely servers for progress, so the delays of `courseTiming` end at this time of an incarnation. */
 const DELAYS_END_US: Us = 20_000_000;
 
+/** No step makes so many other draws, which therefore stay as they are. */
+const OVERTAKING_DRAW = 1 << 30;
+
 export class Timing {
   readonly pausesPerMille: number;
   /** Until this time on the guest's clock, a pause may last for several inputs. */
@@ -78,6 +81,16 @@ export class Timing {
   /** Whether the service takes a snapshot before it reads the next message. */
   takesSnapshot(): boolean {
     return this.happens(this.latePerMille / 2) && this.timings!.includes('inline-snapshots');
+  }
+
+  /** Whether a call of `Snapshot` may pause like any other. */
+  get pausesInSnapshot(): boolean {
+    return this.timings?.includes('racing-snapshots') === true;
+  }
+
+  /** Whether the service takes a snapshot while the last one is on its way to a follower. */
+  overtakesSnapshot(): boolean {
+    return this.pausesInSnapshot && draw(this.key | 0, OVERTAKING_DRAW) % 2 === 0;
   }
 
   private happens(perMille: number): boolean {
