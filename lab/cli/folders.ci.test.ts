@@ -102,7 +102,9 @@ describeWithGo("a Raft with the course's tests", () => {
 test("fuzz does not test the built-in Raft in place of a regression's peer", async () => {
   const cwd = temporaryFolder();
   mkdirSync(join(cwd, 'scenarios/regressions'), { recursive: true });
-  cpSync('lab/bridge/testing/zero-index.json', join(cwd, 'scenarios/regressions/a.json'));
+  const saved = JSON.parse(readFileSync('test/stored-failures/old-reply.json', 'utf8'));
+  const file = { ...saved, peer: { name: 'mine', file: 'mine.ts' } };
+  writeFileSync(join(cwd, 'scenarios/regressions/a.json'), JSON.stringify(file));
   const { code, text } = await type(cwd, 'fuzz --runs 1 --jobs 1');
-  expect([code, text]).toEqual([3, expect.stringContaining('add --peer zero-index.ts')]);
+  expect([code, text]).toEqual([3, expect.stringContaining('add --peer mine.ts')]);
 });
