@@ -2,6 +2,7 @@
  * Checks that are implemented outside the simulator. They are declared here so that they can be
  * listed, disabled and named in files without loading their code.
  */
+import { effectConsistency } from './contract.ts';
 
 /** The checks that the peer of a lab solution brings, implemented in lab/bridge/rules.ts. */
 export const LAB_CHECKS = {
@@ -20,7 +21,7 @@ type CheckName = string | null | undefined;
 export function isRecordedCheck(found: CheckName, recorded: CheckName): boolean {
   return (
     (found ?? null) === (recorded ?? null) ||
-    (recorded === 'Effect Consistency' && LAB_CHECK_NAMES.includes(found ?? ''))
+    (recorded === effectConsistency.name && LAB_CHECK_NAMES.includes(found ?? ''))
   );
 }
 
