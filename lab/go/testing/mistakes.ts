@@ -4,6 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { BLIND_MISTAKES } from './blind-mistakes.ts';
+import { CRASH_MISTAKES } from './crash-mistakes.ts';
 import { MISTAKES, SOLUTION, TESTED_MISTAKES, type Change } from './solution.ts';
 
 export interface Mistake {
@@ -298,6 +299,7 @@ export interface MistakeTable {
 /** The benchmark and the test of the tables cover every solution that is named here. */
 export const MISTAKE_TABLES: Readonly<Record<string, MistakeTable>> = {
   classic: { file: SOLUTION, mistakes: CLASSIC_MISTAKES },
+  crashes: { file: SOLUTION, mistakes: CRASH_MISTAKES },
   blind: {
     file: fileURLToPath(new URL('replicators/raft.go', import.meta.url)),
     mistakes: BLIND_MISTAKES,
