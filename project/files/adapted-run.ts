@@ -8,6 +8,7 @@ import { unobserved } from '../../sim/peer/printing.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Expectation, ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { compareCode } from '../config/under-test.ts';
 
 export interface AdaptedRuns {
   /** An adaptation that does not pass, if there is one. */
@@ -17,8 +18,8 @@ export interface AdaptedRuns {
 }
 
 const OTHER_TIMINGS = 4;
-/** Other pauses are tried until either limit is reached. */
-const OTHER_PAUSES = { runs: 200, events: 50_000 };
+/** Other pauses are tried until either limit is reached. A repaired regression pays for its runs in every campaign. */
+const OTHER_PAUSES = { runs: 1_000, runsAfterEdit: 40, events: 50_000 };
 
 /** A command adapts a file when it opens it, and asks again when it judges the run. */
 const known = new WeakMap<Schedule, { readonly peer: Peer; readonly runs: AdaptedRuns }>();
@@ -26,9 +27,10 @@ const known = new WeakMap<Schedule, { readonly peer: Peer; readonly runs: Adapte
 /** Adapts a file that has recorded a violation. `beforeRun` is called before each run, for a watchdog. */
 export function adaptFile(
   peer: Peer,
-  { schedule, facts, expect }: ScheduleFile,
+  file: ScheduleFile,
   beforeRun: () => void = () => {},
 ): AdaptedRuns {
+  const { schedule, facts, expect } = file;
   const earlier = known.get(schedule);
   if (earlier?.peer === peer) return earlier.runs;
   const isContract = expect!.kind === 'contract';
@@ -43,7 +45,7 @@ export function adaptFile(
       if (failing !== undefined) return { failing, passing };
       passing.push(each);
     }
-    return { failing: withOtherPauses(peer, schedule, expect!, beforeRun), passing };
+    return { failing: withOtherPauses(peer, file, beforeRun), passing };
   });
   known.set(schedule, { peer, runs });
   return runs;
@@ -53,21 +55,18 @@ export function adaptFile(
  * Each pause of a goroutine is drawn in turn, so one scheduling point more or less moves all later ones. An edit of
  * the code or an upgrade can do that. Returns the run with other pauses that violates the same check, if there is one.
  */
-function withOtherPauses(
-  peer: Peer,
-  schedule: Schedule,
-  { property }: Expectation,
-  beforeRun: () => void,
-): Schedule | null {
+function withOtherPauses(peer: Peer, file: ScheduleFile, beforeRun: () => void): Schedule | null {
+  const { schedule, expect } = file;
   const { config } = schedule;
   const options = resolveOptions({ name: peer.name, options: peer.options ?? {} }, config.options);
   if (peer.adapterTraits?.mayPause?.(options) !== true) return null;
+  const runs = compareCode(file) === 'changed' ? OTHER_PAUSES.runsAfterEdit : OTHER_PAUSES.runs;
   let events = 0;
-  for (let pauseVariant = 1; pauseVariant <= OTHER_PAUSES.runs; pauseVariant++) {
+  for (let pauseVariant = 1; pauseVariant <= runs; pauseVariant++) {
     const other = { ...schedule, config: { ...config, pauseVariant } };
     beforeRun();
     const result = runSchedule(peer, other);
-    if (result.violation !== null && isRecordedCheck(result.violation.property, property))
+    if (result.violation !== null && isRecordedCheck(result.violation.property, expect!.property))
       return other;
     if ((events += result.events) > OTHER_PAUSES.events) break;
   }

@@ -1,0 +1,124 @@
+/** The course's whole crash, the student's own evidence, and what a pass of a Go solution may claim. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, jest, test } from '@jest/globals';
+import { runProgramAlone } from '../../test/program.ts';
+import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
+import { CRASH_MISTAKES, killing } from './testing/crash-mistakes.ts';
+import { describeWithGo, GO_ENVIRONMENT } from './testing/go.ts';
+import { CLASSIC_MISTAKES } from './testing/mistakes.ts';
+import { writeSolution } from './testing/solution.ts';
+import { UNFINISHED } from './testing/variants.ts';
+
+jest.setTimeout(1_800_000);
+
+const saved = (name) => resolve(`lab/go/testing/schedules/${name}.json`);
+/** Its only step crashes a server. */
+const ONE_CRASH = saved('start-blocks-after-kill');
+
+/** Returns a function that runs commands on one copy of the solution. */
+function solution(changes, variables = {}) {
+  const cwd = join(writeSolution(temporaryFolder(), changes), '..');
+  const env = { ...GO_ENVIRONMENT, ...variables };
+  return async (...words) => {
+    const line = [...words, '--peer', 'raft', '--no-config'];
+    const { code, out, err } = await runProgramAlone(line, { cwd, env });
+    return { code, text: `${err} ${out}`.replaceAll(/\s+/g, ' ') };
+  };
+}
+
+describeWithGo('a solution in Go', () => {
+  test.each([
+    ['two-saves', /Apply Order.*gave index 4 to its service right after index 0/],
+    ['snapshot-set-after-unlock', /Peer Contract/],
+    ['term-below-snapshot', /index out of range.*\(\*Raft\)\.send/],
+    ['kill-closes-apply-channel', /send on closed channel.*\(\*Raft\)\.applier/],
+    ['kill-waits-for-nobody', /deadlock: Kill does not return/, ONE_CRASH],
+    ['start-blocks-after-kill', /deadlock: after Kill, Start does not return/],
+    ['lost-signal', /no client wrote again; \d+ ms later n\d had not applied it/],
+  ])('with %s is reported', async (name, report, ...[file = saved(name)]) => {
+    expect(await solution(CRASH_MISTAKES[name].changes)('replay', file)).toEqual({
+      code: 1,
+      text: expect.stringMatching(report),
+    });
+  });
+
+  nightlyTest.each(Object.entries(CRASH_MISTAKES))('with %s is found', async (_, { changes }) => {
+    expect(await solution(changes)('fuzz', '--runs', '300', '--no-shrink')).toMatchObject({
+      code: 1,
+    });
+  });
+
+  test('passes if its Kill waits for goroutines that apply and call', async () => {
+    const waits = `rf.mu.Lock(); message := ApplyMsg{}; rf.mu.Unlock()
+	rf.applyCh <- message
+	rf.peers[(rf.me+1)%3].Call("Raft.RequestVote", &RequestVoteArgs{}, &RequestVoteReply{})
+	time.Sleep(3 * time.Second)`;
+    const cli = solution(killing(waits));
+    expect(await cli('fuzz', '--runs', '8', '--jobs', '1')).toMatchObject({ code: 0 });
+  });
+
+  test('is not killed if the type that Make returns has no Kill', async () => {
+    const narrow = 'interface { Start(Command) (int, int, bool); GetState() (int, bool) }';
+    const cli = solution([
+      ...killing('panic("killed")'),
+      ['applyCh chan ApplyMsg) *Raft {', `applyCh chan ApplyMsg) ${narrow} {`],
+    ]);
+    expect((await cli('replay', ONE_CRASH)).text).toContain('no invariant was violated');
+  });
+
+  test('fails at a call with other arguments than its handler takes', async () => {
+    const cli = solution([['&AppendEntriesArgs{', 'AppendEntriesArgs{']]);
+    expect(await cli('fuzz', '--runs', '3', '--no-shrink')).toEqual({
+      code: 1,
+      text: expect.stringContaining(
+        'Raft.AppendEntries takes *raft.AppendEntriesArgs, but was called with raft.AppendEntriesArgs',
+      ),
+    });
+  });
+
+  test("shows labgob's warning, an ignored variable and the print before a panic", async () => {
+    const cli = solution(
+      [
+        ['VoteGranted bool', '$&; hint int'],
+        ['"sync"', '$&\n\t"os"'],
+        ...killing('println("about to panic" + os.Getenv("VERBOSE")); panic("assertion")'),
+      ],
+      { VERBOSE: '1' },
+    );
+    const { text } = await cli('replay', ONE_CRASH, '--trace');
+    expect(text).toMatch(/warning: labgob neither sends nor stores the field hint.*CRASHES/);
+    expect(text).toContain('VERBOSE has no effect');
+    expect(text).toMatch(/n\d logs: about to panic /);
+  });
+
+  test('is incomplete until its Snapshot stores something', async () => {
+    const cli = solution(UNFINISHED['parts-a-to-c']);
+    const fuzz = ['fuzz', '--runs', '4', '--jobs', '1'];
+    expect(await cli(...fuzz)).toEqual({
+      code: 6,
+      text: expect.stringContaining('log compaction (part D) is missing'),
+    });
+    expect(await cli(...fuzz, '--without', 'Trimmed Log')).toMatchObject({ code: 0 });
+    const onlyPrints = solution([
+      ['rf.compact(index, rf.termAt(index), snapshot)', 'println(len(snapshot))'],
+    ]);
+    expect(await onlyPrints(...fuzz)).toMatchObject({ code: 6 });
+  });
+
+  test('still has its stored race when further locks have moved the pauses', async () => {
+    const { changes } = CLASSIC_MISTAKES['index-read-after-unlock'];
+    const moved = [
+      'func (rf *Raft) Start(command Command) (int, int, bool) {',
+      `$&${' rf.GetState();'.repeat(3)}`,
+    ];
+    const stored = JSON.parse(readFileSync(saved('index-read-after-unlock'), 'utf8'));
+    const file = join(temporaryFolder(), 'old.json');
+    writeFileSync(file, JSON.stringify({ ...stored, peer: { name: 'go', file: 'raft' } }));
+    expect(await solution([...changes, moved])('replay', file)).toEqual({
+      code: 1,
+      text: expect.stringContaining('VIOLATION of Start Index'),
+    });
+  });
+});
