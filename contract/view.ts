@@ -84,6 +84,8 @@ export interface PeerView {
   readonly applies?: readonly ApplyCall[] | undefined;
   /** @internal For diagnostics, the index of the snapshot that a hosted server has stored, if `log` hides that. */
   readonly storedSnapshot?: number | undefined;
+  /** @internal For diagnostics, the time since its start on a hosted server's own clock. */
+  readonly clockUs?: number | undefined;
   /**
    * For an adapter that checks the invariants in `Peer.rules` from messages, because the view or the
    * disk shows too little: the first finding of one of them or of the invariants that it adds, or null.

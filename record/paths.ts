@@ -2,6 +2,7 @@
  * Paths name the fields of a server: `log.6.term`, `progress.n2.matchIndex`, `disk.votedFor`,
  * `state.votes`. The stepper, predicates and the explorer all resolve and validate them here.
  */
+import { shownTerm } from '../sim/node/shown-term.ts';
 import { childrenOf, isLog, LOG_FIELDS } from '../sim/node/values.ts';
 import { isMap, isSet } from '../lib/values/values.ts';
 
@@ -38,7 +39,9 @@ export function lacks(value: unknown, path: Path): boolean {
 function childOf(value: unknown, name: string): unknown {
   if (typeof value !== 'object' || value === null) return undefined;
   if (isLog(value)) {
-    if (INDEX.test(name)) return value.entryAt(Number(name));
+    const entry = INDEX.test(name) ? value.entryAt(Number(name)) : undefined;
+    if (entry)
+      return entry.term === shownTerm(entry) ? entry : { ...entry, term: shownTerm(entry) };
     const field = LOG_FIELDS.find((each) => each === name);
     return field && value[field];
   }

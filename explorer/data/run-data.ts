@@ -87,6 +87,8 @@ export interface ServerData {
   readonly leader: number;
   readonly commitIndex: number;
   readonly lastApplied: number;
+  /** The index of the snapshot that a lab solution has stored. Its `log` goes on showing the applied entries. */
+  readonly storedSnapshot?: number;
   /** The membership as this server knows it, or null if the peer does not expose it. */
   readonly configuration: {
     readonly voters: readonly number[];

@@ -34,8 +34,10 @@ export const Field = {
   Service: 14,
   /** The set of fields that the adapter hides, by their places in `HIDEABLE_FIELDS`, from 1. */
   Hidden: 15,
+  /** The index of a stored snapshot that the log does not show, or 0. */
+  StoredSnapshot: 16,
   /** Whether the server tracks replication progress. */
-  HasProgress: 16,
+  HasProgress: 17,
 } as const;
 
 /** Number of tracks of a server in a cluster of `size`. */

@@ -58,11 +58,13 @@ export class ServerReader {
     const state = this.valueAt(Field.State, moment);
     const files = this.valueAt(Field.Files, moment);
     const service = this.valueAt(Field.Service, moment);
+    const storedSnapshot = this.valueAt(Field.StoredSnapshot, moment);
     const hidden = decodeSet(this.valueAt(Field.Hidden, moment)).map(
       (at) => HIDEABLE_FIELDS[at - 1]!,
     );
     return {
       ...(hidden.length > 0 && { hidden }),
+      ...(storedSnapshot > 0 && { storedSnapshot }),
       id: this.node,
       up: this.valueAt(Field.Up, moment) === 1,
       incarnation: this.valueAt(Field.Incarnation, moment),

@@ -121,6 +121,7 @@ class ServerTracks<S, M extends PeerMessage> {
     put(files === undefined ? 0 : states.numberOf(describeFiles(files), STATE_LENGTH));
     put(service === undefined ? 0 : states.numberOf(service, STATE_LENGTH));
     put(this.hidden);
+    put(view.storedSnapshot ?? 0);
     put(progress === null ? 0 : 1);
     if (progress !== null) {
       for (let id = 1; id <= size; id++) {

@@ -22,13 +22,15 @@ const ENDS_TYPE = new Set(['\n', ';', ',', ')', ']', '}', '=', ':']);
 /**
  * Returns the edits for a file, and its functions. It accepts any tokens. `servers` is a pattern for the
  * types whose allocations are reported. In an application, the start of each function and every return
- * statement are marked too. `writes` matches the statements that write without an assignment.
+ * statement are marked too. `writes` matches the statements that write without an assignment. With
+ * `marksResults`, the return statements with results get a mark of their own.
  */
 export function traceEdits(
   tokens: readonly Token[],
   servers = 'Raft',
   isApplication = false,
   writes: RegExp = WRITES_INDIRECTLY,
+  marksResults = false,
 ): {
   readonly edits: readonly Edit[];
   readonly functions: readonly Declared[];
@@ -48,6 +50,9 @@ export function traceEdits(
     functions.push({ name: `${receiver}${name}`, line });
     // A function without results may have no other mark.
     if (isApplication) walker.after(body, guarded('Returns()'));
+    // A mark would keep an accessor from being inlined. A test is worth that.
+    const isAccessor = /^(?!bool )\S+ \{ (?:\n )?return /.test(walker.code(body - 1, body + 4));
+    walker.marksResults = marksResults && !isAccessor;
     i = walker.block(body);
   }
   return { edits: walker.edits, functions };
@@ -61,6 +66,7 @@ export function bodyOfFunction(tokens: readonly Token[], start: number): number 
 /** Visits statements. Its methods take and return positions in the list of tokens. */
 class Walker {
   readonly edits: Edit[] = [];
+  marksResults = false;
   private readonly tokens: readonly Token[];
   private readonly allocation: RegExp;
   private readonly isApplication: boolean;
@@ -118,6 +124,7 @@ class Walker {
     const end = this.scan(start, (at) => /^[\n;]$/.test(this.text(at)));
     if (first === 'return' && (end === start + 1 || this.isApplication))
       this.before(start, guarded('Returns()'));
+    else if (first === 'return' && this.marksResults) this.before(start, guarded('Yields()'));
     const mark = UNMARKED.test(first) ? '' : this.sendMark(start) || this.writeMark(start, end);
     if (mark !== '') this.after(end - 1, `;${mark.slice(0, -1)}`);
     return end;

@@ -3,7 +3,6 @@ import type { Solution } from '../api/guest.ts';
 import { JSON_SNAPSHOTS } from '../harness/services.ts';
 import { asksForVote, grantsVote, kindOfMethod } from './messages.ts';
 import { logView, toEntry } from './readings.ts';
-import { Senders } from './senders.ts';
 import { ApplyError, BridgedService, describeLeniency } from './service.ts';
 import { runJobs, StepPromise } from './step-promise.ts';
 
@@ -89,22 +88,6 @@ describe('the service', () => {
     );
     expect(() => service.install(JSON_SNAPSHOTS.encode(1, [null, 11]), 1)).toThrow('and now as 11');
   });
-});
-
-test('a message out of turn on applyCh is described with the sender of the one before it', () => {
-  const senders = new Senders();
-  const send = (line: number, index: number, snapshotValid = false): string | undefined =>
-    senders.describe(
-      { action: 'apply', stack: [{ file: '/lab/raft.go', line, function: `f${line}` }] },
-      { commandValid: !snapshotValid, snapshotValid, commandIndex: index, snapshotIndex: index },
-    ).text;
-  expect([send(7, 1), send(9, 3, true), send(7, 2), send(7, 3), send(7, 5)]).toEqual([
-    'sends index 1',
-    'sends the snapshot up to 3',
-    'sends index 2, after raft.go:9 in f9 had sent the snapshot up to 3',
-    'sends index 3',
-    'sends index 5, after this line had sent index 3',
-  ]);
 });
 
 describe('step promises', () => {

@@ -44,12 +44,12 @@ describeWithGo("in the folder of a student's package", () => {
     expect((await type(cwd, 'replay')).text).toContain('reproduced: the same run');
   });
 
-  test('a trace opens without --peer, and elsewhere says which option it needs', async () => {
+  test('a trace opens without --peer, also one folder up', async () => {
     const cwd = checkout();
     await type(cwd, 'export trace lab-3:1 --to 200 -o run.jsonl');
     expect((await type(cwd, 'replay run.jsonl')).text).toContain('reproduced: the same events');
-    const { code, err } = await type(dirname(cwd), 'replay raft/run.jsonl');
-    expect([code, err]).toEqual([3, expect.stringContaining('add --peer')]);
+    const { text } = await type(dirname(cwd), 'replay raft/run.jsonl');
+    expect(text).toContain('reproduced: the same events');
   });
 
   nightlyTest('a busy loop is printed before its explanation, which takes long', async () => {
@@ -110,19 +110,6 @@ describeWithGo("in the folder of a student's package", () => {
       for (const words of [[failures[0].file], [], ['--from', '3']])
         expect((await type(cwd, 'replay', ...words)).text).toContain('Peer raft (built in)');
     });
-
-    test('one folder up, a stored failure names the package as seen from there', async () => {
-      const { failures } = await fuzz(cwd, 40, '--without', 'Restart Truth');
-      const { code, err } = await type(dirname(cwd), 'replay', join('raft', failures[0].file));
-      expect([code, err]).toEqual([3, expect.stringContaining('add --peer raft,')]);
-    });
-
-    test('one folder up, lab warns, and its last line names the built-in Raft', async () => {
-      const { code, out, err } = await type(dirname(cwd), 'lab TestInitialElection2A');
-      expect(code).toBe(0);
-      expect(err).toMatch(/warning: .*\n.* lab --peer raft --own-tests\n.* fuzz --peer raft\n$/);
-      expect(out).toMatch(/the built-in Raft, not your code.*\n$/);
-    });
   });
 
   test.each([
@@ -166,7 +153,7 @@ describeWithGo("in the folder of a student's package", () => {
   test('a leader must persist its vote for itself', async () => {
     const cwd = checkout(...MISTAKES['own vote not persisted']);
     const { failures } = await fuzz(cwd, 100);
-    const message = expect.stringMatching(/^(n\d) restarted .* no vote after it had voted for \1/);
+    const message = expect.stringMatching(/^n\d restarted .* no vote after it had campaigned/);
     expect(failures).toMatchObject([{ property: 'Restart Truth', message }]);
   });
 });

@@ -39,7 +39,7 @@ describeWithGo('a solution in Go', () => {
     ['snapshot-sent-under-lock', /Apply Order/],
     ['snapshot-overtakes-command', /wrong message on applyCh/],
     ['reply-credits-newer-snapshot', /Liveness After Heal/],
-    ['follower-never-trims', /"Trimmed Log".*Look at \S+ in \(\*Raft\)\.Snapshot/],
+    ['follower-never-trims', /Trimmed Log.*Look at \S+ in \(\*Raft\)\.Snapshot/],
   ])('with %s is reported', async (name, report) => {
     expect(await mistaken(name, 'replay')).toEqual({
       code: 1,
@@ -70,7 +70,7 @@ describeWithGo('a solution in Go', () => {
       ],
       ['rf.persist() // the vote', ''],
     ]);
-    expect(text).toContain('n2 restarted without that vote');
+    expect(text).toContain('n2 saved nothing after this change: it crashed with votedFor');
     expect(text).not.toContain('(*Raft).Snapshot');
   });
 

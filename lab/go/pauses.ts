@@ -24,19 +24,14 @@ interface Change {
   readonly action: SourceAction;
 }
 
-interface Open {
-  readonly isBetweenSections: boolean;
-  /** What others have changed since, by field. */
-  readonly changes: Map<string, Change>;
-}
-
 function rankOf({ action }: Change): number {
   return ORDER.includes(action) ? ORDER.indexOf(action) : ORDER.length;
 }
 
 export class Pauses {
   private readonly describe: (change: string) => string;
-  private readonly open = new Map<string, Open>();
+  /** What others have changed, by field, since each goroutine has reached its point. */
+  private readonly open = new Map<string, Map<string, Change>>();
   /** The goroutines that have only just got a request or a reply. If one of them pauses, that is a slow message. */
   private readonly fresh = new Set<string>();
   /** The instant at which each goroutine last passed a point. */
@@ -54,30 +49,26 @@ export class Pauses {
   }
 
   reached(goroutine: string, instant: string): void {
-    const isBetweenSections = this.passedAt.get(goroutine) === instant;
-    if (!isBetweenSections) this.overtaken.delete(goroutine);
-    if (!this.fresh.delete(goroutine))
-      this.open.set(goroutine, { isBetweenSections, changes: new Map() });
+    if (this.passedAt.get(goroutine) !== instant) this.overtaken.delete(goroutine);
+    if (!this.fresh.delete(goroutine)) this.open.set(goroutine, new Map());
   }
 
   passed(goroutine: string, instant: string, stack: Stack): void {
     const pause = this.open.get(goroutine);
     this.open.delete(goroutine);
     this.passedAt.set(goroutine, instant);
-    if (pause === undefined || pause.changes.size === 0 || stack.length === 0) return;
-    const changes = [...pause.changes.values()].toSorted((a, b) => rankOf(a) - rankOf(b));
+    if (pause === undefined || pause.size === 0 || stack.length === 0) return;
+    const changes = [...pause.values()].toSorted((a, b) => rankOf(a) - rankOf(b));
     const named = changes.slice(0, MAX_CHANGES).map(({ change }) => this.describe(change));
     this.overtaken.set(goroutine, {
       stack,
       meanwhile: named.join(', '),
-      changesRole: ['term', 'role'].includes(changes[0]!.action),
-      isBetweenSections: pause.isBetweenSections,
     });
   }
 
   /** Notes a change of the field at `path`, which is about `action`. */
   changed(path: string, change: string, action: SourceAction): void {
-    for (const { changes } of this.open.values()) {
+    for (const changes of this.open.values()) {
       // Of several changes, the first has the old value and the last the new one.
       const old = /^(.*),/.exec(changes.get(path)?.change ?? '')?.[1];
       const joined = old === undefined ? change : change.replace(/^.*,/, () => `${old},`);

@@ -77,7 +77,7 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
       const isPersister = file === persister.file && !/\bfunc Make \(/.test(file.code);
       const path = `${folderOf(directory)}/${stagedName(file.path)}`;
       if (insertions !== 'none' && !isPersister) {
-        const trace = traceEdits(file.tokens);
+        const trace = traceEdits(file.tokens, 'Raft', false, undefined, true);
         // A mark at the start of a branch must precede a scheduling point there.
         if (insertions === 'all') hooks.push(...trace.edits);
         hooks.push(

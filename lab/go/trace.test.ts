@@ -17,7 +17,7 @@ function notes(...trace: string[]): string[] {
   const symbols = new Symbols({ 'lab/p0/raft.go': '/raft.go' }, /Persister/);
   return new Tracer(symbols, { AppendEntries: entry })
     .notesOf(REQUEST, trace.join('\n'), (address) => FRAMES[address]!)
-    .slice(1)
+    .slice(1, -1)
     .map(({ action, to = '', stack, text }) => {
       const places = stack.map((each) => `${each.line} ${each.function}`);
       return `${action}${to} ${places.join(' < ')}: ${text}`;
@@ -44,9 +44,9 @@ test.each([
   ]);
 });
 
-test('a reply has the line of its deciding field, else of its return', () => {
+test('a reply has the line of its return, else of its deciding field', () => {
   const [returns, reply] = ['return 7 0  0 2', 'reply 7 4  0 0'];
-  expect(notes('answer 7 4 .Next=0,1 18 2', 'answer 7 4 .Term=0,3 19 2', returns, reply)).toEqual([
+  expect(notes('answer 7 4 .Next=0,1 18 2', 'answer 7 4 .Term=0,3 19 2', reply)).toEqual([
     "send3 18 (*Raft).AppendEntries: sets the reply's Next to 1",
   ]);
   expect(notes('answer 7 4 .Next=0,-1 11 2', returns, reply)).toEqual([

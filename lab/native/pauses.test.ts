@@ -47,3 +47,15 @@ test('a service without the field `me` belongs to the server that the tester add
   add('server', 'server-101-2');
   expect(timeline.actors.get('1').server).toBe('S101.2');
 });
+
+test('a deferred function is not called from the line that has panicked', () => {
+  const timeline = new Timeline({
+    names: { '/raft.go': 'raft.go' },
+    isCourse: true,
+    testerFiles: [],
+  });
+  const stack = 'm.Kill\t/raft.go:9\nruntime.gopanic\t/panic.go:1\nm.termAt\t/raft.go:71\n';
+  timeline.add({ kind: 'here', timeNs: 0, fields: ['1', '1', '0', stack] });
+  timeline.add({ kind: 'made', timeNs: 0, fields: ['Raft', 'dead', '0', '1'] });
+  expect(timeline.steps.at(-1).frames).toMatchObject([{ function: 'Kill', place: 'raft.go:9' }]);
+});

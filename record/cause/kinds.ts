@@ -26,6 +26,7 @@ const WRITE: Actions = ['write', 'log'];
  */
 const KINDS = {
   'accepted-other-entry': ANSWER,
+  act: null,
   'accepted-without-change': ANSWER,
   'acknowledged-other-entries': SEND,
   'acknowledged-uncommitted': ANSWER,

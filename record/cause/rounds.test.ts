@@ -271,6 +271,13 @@ test('one sentence says what repeats', () => {
   expect(sentence(led().ask(1, READ, sends(2, 'Append')).deliver(1, 2))).toBeUndefined();
 });
 
+test('the count of what repeats leaves out the messages before the last progress', () => {
+  const run = beat(led()).fire(1, { commitIndex: 1, lastApplied: 1 }).repeat(3, beat);
+  expect(outlineOf(run.stall('')).repeats).toBe(
+    'n1 receives Ack from n2 3 times, from #6 to #12, as in #6',
+  );
+});
+
 test('unstable leaders are shown by the exchange that repeats, and a single fall by its step', () => {
   const run = led()
     .repeat(3, (it) => it.fire(1, sends(2, 'Append')).deliver(1, 2))

@@ -320,7 +320,15 @@ function describeCount(steps: Steps, round: Round): string | null {
     .of(last.node)
     .filter(({ arrived }) => arrived?.from === from && arrived.kind === kind);
   if (alike.length < MIN_REPEATS) return null;
-  return `n${last.node} receives ${kind} from n${from} ${alike.length} times, from #${alike[0]!.number} to #${alike.at(-1)!.number}, as in #${last.number}`;
+  // The earlier ones led to progress, as the sender or the receiver has stored or applied more since.
+  const progress = [last.node, from]
+    .flatMap((id) => steps.of(id, 0, last.number - 1))
+    .filter(
+      ({ before, after }) =>
+        before.lastApplied !== after.lastApplied || before.log.lastIndex !== after.log.lastIndex,
+    );
+  const vain = alike.filter(({ number }) => progress.every((each) => each.number < number));
+  return `n${last.node} receives ${kind} from n${from} ${vain.length} times, from #${vain[0]!.number} to #${alike.at(-1)!.number}, as in #${last.number}`;
 }
 
 /** The part of a stall's identity that follows its symptom: where the first round ends, and what lags. */

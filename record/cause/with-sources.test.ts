@@ -78,7 +78,7 @@ test.each([
   [[{ action: 'write' }], 'near a.go:0'],
 ])('the lines %j are listed as "%s"', (sources, text) => {
   const suspects = sources.map((source, line) => suspect(line, source));
-  expect(describeLines({ misstep: null, suspects })).toEqual(['Look at', text]);
+  expect(describeLines({ misstep: null, suspects })).toBe(text);
 });
 
 test('a line that no suspect has is the origin', () => {

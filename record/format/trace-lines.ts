@@ -140,8 +140,9 @@ export class TraceLines<M extends PeerMessage = PeerMessage> extends RunRecorder
         : `${describePlace(event)} ${note}`;
     const { up, view } = this.source.nodes[subject]!;
     const mark = subject === NONE ? '' : formatRoleMark(up ? view : null);
+    const shownUs = (subject !== NONE && up ? view.clockUs : undefined) ?? timeUs;
     return [
-      formatHead(number, timeUs, mark, withOutcome(head, this.outcome(event, subject))),
+      formatHead(number, shownUs, mark, withOutcome(head, this.outcome(event, subject))),
       ...notes.map(formatAside),
       ...event.logs.map((line) => formatAside(describeLogLine(line))),
       ...this.source.nodes.flatMap((each) => this.describeLifecycle(each, event)).map(formatAside),

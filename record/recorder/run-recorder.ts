@@ -107,11 +107,11 @@ export abstract class RunRecorder<
   onStep({ node, input, effects }: Step<M>): void {
     for (const effect of effects) {
       if (effect?.type !== 'log') continue;
-      const { text, incident, isStubGap, snapshotError } = effect;
-      const isOfHost = [incident, isStubGap, snapshotError, timerOriginIn(text)].some(
+      const { text, incident, isStubGap, isOfService, snapshotError } = effect;
+      const isOfHost = [incident, isStubGap, isOfService, snapshotError, timerOriginIn(text)].some(
         (each) => each !== undefined,
       );
-      this.note({ kind: 'log', node: node.id, text, ...(isOfHost && { isOfHost }) });
+      this.note({ kind: 'log', node: node.id, text, isOfService, ...(isOfHost && { isOfHost }) });
     }
     // The effects of `init` do not belong to the event.
     if (input !== null) this.effects = effects;

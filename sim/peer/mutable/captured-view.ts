@@ -26,7 +26,7 @@ export function captureView(
   state?: unknown,
 ): CapturedView {
   const { role, term, votedFor, leader, commitIndex, lastApplied } = view;
-  const { preCandidate, tickLease, finding, storedSnapshot, lag, applies } = view;
+  const { preCandidate, tickLease, finding, storedSnapshot, clockUs, lag, applies } = view;
   const log = CapturedLog.of(view.log, last === null ? null : last.log, last?.commitIndex);
   const progress = captureProgress(view.progress, last === null ? null : last.progress);
   const configuration = captureConfiguration(view.configuration, last?.configuration);
@@ -45,6 +45,7 @@ export function captureView(
     last.tickLease === tickLease &&
     last.finding === finding &&
     last.storedSnapshot === storedSnapshot &&
+    last.clockUs === clockUs &&
     last.lag === lag &&
     sameApplies(last.applies, applies) &&
     last.state === state;
@@ -73,6 +74,7 @@ export function captureView(
       state,
       finding,
       storedSnapshot,
+      clockUs,
       lag,
       applies,
     };

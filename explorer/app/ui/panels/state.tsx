@@ -266,9 +266,9 @@ function ServerCard({ server, at }: { readonly server: ServerData; readonly at: 
         <dd>{unlessHidden(server, 'lastApplied', lastApplied)}</dd>
         <dt>snapshot</dt>
         <dd>
-          {log.snapshotIndex === 0
+          {(server.storedSnapshot ?? log.snapshotIndex) === 0
             ? unlessHidden(server, 'log', '–')
-            : `up to ${log.snapshotIndex}${log.snapshotTerm === 0 ? '' : `, t${log.snapshotTerm}`}`}
+            : `up to ${server.storedSnapshot ?? log.snapshotIndex}${log.snapshotTerm === 0 ? '' : `, t${log.snapshotTerm}`}`}
         </dd>
         <dt>config</dt>
         <dd>{configuration === null ? '–' : describeConfiguration(configuration)}</dd>

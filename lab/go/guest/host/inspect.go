@@ -289,6 +289,13 @@ func integer(v reflect.Value) int {
 	return 0
 }
 
+func indexAt(log reflect.Value, offset, position int) int {
+	if watched[watchIndex].names[0] == "" {
+		return offset + shift + position
+	}
+	return integer(watched[watchIndex].in(log.Index(position)))
+}
+
 // emitReading reports [vote, [index, term, command]...] as JSON, if it has changed. The entries are
 // those that had not been applied at the previous reading, and at least the last.
 func emitReading() {
@@ -300,19 +307,13 @@ func emitReading() {
 	server := reflect.ValueOf(raft)
 	data := appendValue(append(reading[:0], '['), watched[watchVote].in(server), 0)
 	if log := watched[watchLog].in(server); log.Kind() == reflect.Slice && log.Len() > 0 {
-		offset := integer(watched[watchOffset].in(server)) + shift
-		indexAt := func(position int) int {
-			if watched[watchIndex].names[0] == "" {
-				return offset + position
-			}
-			return integer(watched[watchIndex].in(log.Index(position)))
-		}
+		offset := integer(watched[watchOffset].in(server))
 		first := log.Len() - 1
-		for first > 0 && (indexAt(first-1) > known || indexAt(first-1) > lastApplied) {
+		for first > 0 && indexAt(log, offset, first-1) > min(known, lastApplied) {
 			first--
 		}
 		for i := first; i < log.Len(); i++ {
-			data = append(strconv.AppendInt(append(data, ",["...), int64(indexAt(i)), 10), ',')
+			data = append(strconv.AppendInt(append(data, ",["...), int64(indexAt(log, offset, i)), 10), ',')
 			data = append(appendValue(data, watched[watchTerm].in(log.Index(i)), 0), ',')
 			data = append(appendValue(data, watched[watchCommand].in(log.Index(i)), 0), ']')
 		}

@@ -6,6 +6,7 @@
 package host
 
 import (
+	"fmt"
 	"reflect"
 	"strconv"
 	"time"
@@ -17,6 +18,7 @@ var (
 
 	// root is the server, which is known before Make returns.
 	root    any
+	servers int
 	fields  tracked
 	replies []*openReply
 )
@@ -31,9 +33,45 @@ func Made(server any) any {
 
 // Wrote follows each statement that may change the server or a reply.
 func Wrote(line int) {
-	fields.compare(reflect.ValueOf(root), "field", 0, line, 0)
+	before := len(trace)
+	if fields.compare(reflect.ValueOf(root), "field", 0, line, 0); len(trace) > before {
+		recordLog(line)
+	}
 	for _, each := range replies {
 		each.fields.compare(each.value, "answer", each.id, line, 0)
+	}
+}
+
+// Yields precedes each return statement with results.
+func Yields() { record("result", 0, "", 0) }
+
+// A longer log is recorded as "?".
+const maxRecordedEntries = 256
+
+var recordedLog = "none"
+
+// recordLog records "index,term,digest of the command;" for each entry, if any of that has changed.
+func recordLog(line int) {
+	if watched == nil {
+		return
+	}
+	// The next reading must not notice that the watches were used.
+	defer func(count int, all bool) { words, hasAllWords = words[:count], all }(len(words), hasAllWords)
+	log, text := watched[watchLog].in(reflect.ValueOf(root)), []byte{'?'}
+	if log.Kind() != reflect.Slice {
+		return
+	}
+	if log.Len() <= maxRecordedEntries {
+		offset := integer(watched[watchOffset].in(reflect.ValueOf(root)))
+		text = nil
+		for i := 0; i < log.Len(); i++ {
+			term, command := watched[watchTerm].in(log.Index(i)), watched[watchCommand].in(log.Index(i))
+			text = fmt.Appendf(text, "%d,%d,%d;", indexAt(log, offset, i), integer(term), digestOf(command, 0))
+		}
+	}
+	if string(text) != recordedLog {
+		recordedLog = string(text)
+		record("log", 0, recordedLog, line)
 	}
 }
 
@@ -87,6 +125,15 @@ func (t *tracked) compare(v reflect.Value, kind string, number, line, depth int)
 	for hops := 0; hops < 2 && (v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface); hops++ {
 		v = v.Elem()
 	}
+	if v.Kind() == reflect.Slice && v.Len() == servers && depth < maxTrackedDepth && !isEntry(v.Type().Elem()) {
+		for i := 0; i < servers; i++ {
+			if i == len(t.fields) {
+				t.fields = append(t.fields, tracked{path: t.path + "[" + strconv.Itoa(i) + "]"})
+			}
+			t.fields[i].compare(v.Index(i), kind, number, line, depth+1)
+		}
+		return
+	}
 	if v.Kind() != reflect.Struct || depth == maxTrackedDepth || v.Type().PkgPath() == "sync/atomic" {
 		if digest := digestOf(v, 0); digest != t.digest {
 			record(kind, number, t.path+t.update(v, digest), line)
@@ -104,6 +151,16 @@ func (t *tracked) compare(v reflect.Value, kind string, number, line, depth int)
 	for i := range t.fields {
 		t.fields[i].compare(v.Field(t.fields[i].index), kind, number, line, depth+1)
 	}
+}
+
+// isEntry reports whether typ can hold a command. A list of such items is not one with an item for each server.
+func isEntry(typ reflect.Type) bool {
+	for i := 0; typ.Kind() == reflect.Struct && i < typ.NumField(); i++ {
+		if typ.Field(i).Type.Kind() == reflect.Interface {
+			return true
+		}
+	}
+	return typ.Kind() == reflect.Interface || typ.Kind() == reflect.Pointer && isEntry(typ.Elem())
 }
 
 // update stores a new digest, and returns "=old,new" for a scalar and "#old,new" for a list's length.
@@ -133,7 +190,7 @@ func digestOf(v reflect.Value, depth int) (digest uint64) {
 		return uint64(integer(v))
 	case kind == reflect.String:
 		text := v.String()
-		for i := 0; i < min(len(text), maxTrackedItems); i++ {
+		for i := 0; i < len(text); i++ {
 			digest = digest*prime + uint64(text[i])
 		}
 	case kind == reflect.Map:

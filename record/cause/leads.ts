@@ -1,0 +1,170 @@
+/** Explains the failure of a lab solution from the acts that its host reports, and chooses the functions to look at. */
+import type { PeerId, SourceLocation } from '../../contract/peer.ts';
+import type { Recording } from '../recording.ts';
+import type { Deed, LocatedActs } from '../source.ts';
+import { audit, type Remark } from './audit.ts';
+import type { Conflict } from './conflict-type.ts';
+import { MAX_SUSPECTS } from './conflict.ts';
+import { isOutOfTurn } from './data-flow.ts';
+import type { Side } from './references.ts';
+import { peerOf, variablesOf } from './sections.ts';
+import { sentenceOf } from './sentence.ts';
+import { scopeOf } from './stall.ts';
+import { Steps, takesOffice } from './steps.ts';
+
+type Lines = readonly SourceLocation[];
+
+/** A function with more callers than this is an accessor, and seldom at fault. */
+const MAX_CALLERS = 2;
+
+/** Adds to `conflict`, which has the line at which the check failed, the acts that may have led there. */
+export function withActs(recording: Recording, conflict: Conflict, acts: LocatedActs): Conflict {
+  const { deeds, quote } = acts;
+  const steps = new Steps(recording);
+  const found = distinct(audit(steps, deeds));
+  const related = distinct((conflict.stall ? stallRemarks : serverRemarks)(steps, deeds));
+  const sideOf = ([deed, words]: readonly [Deed, string]): Side => {
+    const { event, node } = deed;
+    return {
+      event,
+      node,
+      kind: 'act',
+      text: sentenceOf(node, words),
+      source: quote({ ...deed, action: 'write' }),
+    };
+  };
+  const shown = conflict.stall || found.length > 0 ? [] : conflict.suspects.slice(0, 1);
+  const { event = 0, source } = (conflict.stall ? undefined : conflict.suspects[0]) ?? {};
+  const same = deeds.findLast((it) => it.event === event && it.stack[0]!.line === source?.line);
+  const noticed = same ? [linesOf(deeds, same)] : source ? [[source, ...source.callers]] : [];
+  const [first = [], ...later] = found.map(([deed]) => linesOf(deeds, deed));
+  // What follows from a first mistake says little about it. After a wrong restart, however, the save is a suspect too.
+  const gap = found.length > 0 && !found[0]![0].isStart ? [[]] : [];
+  const last = related.map(([deed]) => linesOf(deeds, deed));
+  const { lastWrite: _, ...rest } = conflict;
+  return {
+    ...rest,
+    ...(found.length > 0 && { misstep: null }),
+    suspects: [...found.map(sideOf), ...shown, ...related.map(sideOf)].slice(0, MAX_SUSPECTS),
+    lookAt: rank([first, ...waitsIn(recording, conflict), ...gap, ...later, ...noticed, ...last]),
+  };
+}
+
+/** Keeps the first remark on each function. */
+function distinct(remarks: readonly Remark[]): (readonly [Deed, string])[] {
+  const seen = new Set<string | undefined>([undefined]);
+  return remarks.filter((each): each is [Deed, string] => {
+    const name = each[0]?.stack[0]?.function;
+    return !seen.has(name) && Boolean(seen.add(name));
+  });
+}
+
+/** The line of a deed, its caller, the last helper whose result it had, and its other callers. */
+function linesOf(deeds: readonly Deed[], deed: Deed): Lines {
+  const { event, goroutine, stack } = deed;
+  const isHelper = ({ function: name = '' }: SourceLocation): boolean => {
+    const calls = deeds.filter((it) => it.stack[0]!.function === name);
+    const isSpecial = new Set(calls.map((it) => it.stack[1]?.function)).size <= MAX_CALLERS;
+    // The course's own `killed` precedes almost everything.
+    return isSpecial && !name.endsWith('.killed') && stack.every((it) => it.function !== name);
+  };
+  const helpers = deeds
+    .slice(0, deeds.indexOf(deed))
+    .filter((it) => it.isResult && it.event === event && it.goroutine === goroutine)
+    .map((it) => it.stack[0]!);
+  // `Make` has only started the goroutine.
+  const frames = stack.filter(
+    (it, at) => it.function !== stack[at - 1]?.function && (deed.isStart || it.function !== 'Make'),
+  );
+  return frames.toSpliced(2, 0, ...helpers.filter(isHelper).slice(-1));
+}
+
+/** The lines of the goroutines that most likely hold up the others. Only the words of a report have them. */
+function waitsIn({ violation }: Recording, { waits = [] }: Conflict): Lines[] {
+  const named = violation!.message.split(/\d+ goroutines? in /).slice(1, 2);
+  const frame = /(\S+\.go):(\d+) in (\S+?)(?:\.(?:func)?\d+)*[.,;]?(?!\S)/g;
+  return [...named, ...waits.filter((it) => /Mutex|chan send/.test(it))].map((text) =>
+    [...text.matchAll(frame)].map((it) => ({ file: it[1]!, line: +it[2]!, function: it[3] })),
+  );
+}
+
+/** Each line of a list counts less than the one before. The next list begins between its second and third. */
+function rank(lists: readonly Lines[]): Lines {
+  return lists
+    .flatMap((list, i) => list.map((line, j) => ({ ...line, cost: 1.5 * i + j })))
+    .toSorted((a, b) => a.cost - b.cost)
+    .filter((it, at, all) => all.findIndex((other) => other.function === it.function) === at)
+    .slice(0, MAX_SUSPECTS)
+    .map(({ file, line, function: name }) => ({
+      file: file.replace(/^.*[/\\]/, ''),
+      line,
+      function: name,
+    }));
+}
+
+/** What else has lately decided the fate of a server that falls silent, hangs, panics or applies out of turn. */
+function serverRemarks(steps: Steps, deeds: readonly Deed[]): Remark[] {
+  const violation = steps.recording.violation!;
+  const all = deeds.filter(({ node }) => node === violation.peer);
+  const start = all.findLast(({ isStart }) => isStart)?.event ?? -1;
+  const life = all.filter(({ event }) => event >= start);
+  const last = (words: string, is: (deed: Deed) => unknown): Remark => [life.findLast(is), words];
+  if (violation.code === 'stayed-silent') return [roleRemark(steps, deeds, violation.peer)];
+  // A function that returns with the lock leaves no goroutine behind.
+  if (violation.message.includes('does not return'))
+    return [last('returned', (it) => it.text && (it.to ?? it.action === 'answer'))];
+  if (!isOutOfTurn(violation) && violation.kind !== 'contract') return [];
+  const sender = life.findLast(({ action }) => action === 'apply')?.goroutine;
+  const shared = new Set(life.flatMap((it) => (it.goroutine === sender && it.field) || []));
+  const isOther = (it: Deed): boolean => it.goroutine !== sender && !it.isStart;
+  return [
+    last('had a second goroutine send on applyCh', (it) => isOther(it) && it.action === 'apply'),
+    last(
+      'wrote a field that its sender on applyCh writes too',
+      (it) => isOther(it) && shared.has(it.field!),
+    ),
+    last('restarted', (it) => it.isStart && it.event >= 0 && it.field),
+    last('changed its log', (it) => it.entries && !it.isStart),
+    last(
+      'returned to its service',
+      (it) => it.stack[0]!.function?.endsWith('.CondInstallSnapshot') && it.action === 'answer',
+    ),
+  ];
+}
+
+function roleRemark(steps: Steps, deeds: readonly Deed[], node: PeerId): Remark {
+  const { term } = variablesOf(steps, deeds);
+  const own = deeds.filter((it) => it.node === node && (it.action === 'role' || it.field === term));
+  return [own.at(-1), 'changed its role or its term'];
+}
+
+/** The latest acts on which the progress that a stall lacks depends. */
+function stallRemarks(steps: Steps, deeds: readonly Deed[]): Remark[] {
+  const { main, partner = main, lacksLeader, awaitsPartner } = scopeOf(steps);
+  const { commit } = variablesOf(steps, deeds);
+  const last = (node: PeerId, words: string, is: (deed: Deed) => unknown): Remark => [
+    deeds.findLast((it) => it.node === node && is(it)),
+    words,
+  ];
+  const idle = (awaitsPartner ? [partner] : [main, partner])
+    .map((node) =>
+      last(node, `raised ${commit} above what it applied in the end`, (it) => it.field === commit),
+    )
+    .find(([it]) => it && it.value! > (steps.finalView(it.node)?.lastApplied ?? Infinity));
+  if (idle) return [[deeds.findLast(({ action }) => action === 'apply'), 'sent on applyCh'], idle];
+  // Only a reply has a text.
+  const call = last(main, `called n${partner}`, (it) => it.to === partner && !it.text);
+  const reply = last(partner, `answered n${main}`, (it) => it.to === main && it.text);
+  const record = last(main, `changed its record of n${partner}`, (it) => peerOf(it) === partner);
+  const role = roleRemark(steps, deeds, main);
+  if (!lacksLeader) return [record, reply, call, role];
+  const { code } = steps.recording.violation!;
+  if (code === 'no-leader') return [role, reply, call];
+  // Leaders are elected, so either their heartbeats or the effect of those is missing.
+  const heard = deeds.findLast(
+    (it) => it.to && it.text && steps.at(it.event)?.meaning === 'append',
+  );
+  const rises = new Set(steps.all.filter(takesOffice).map(({ number }) => number));
+  const rise = deeds.findLast((it) => it.field && rises.has(it.event));
+  return [[heard, 'answered a call'], [rise, 'changed its state as it began to lead'], role];
+}
