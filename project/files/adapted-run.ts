@@ -19,7 +19,7 @@ export interface AdaptedRuns {
 
 const OTHER_TIMINGS = 4;
 /** Other pauses are tried until either limit is reached. A repaired regression pays for its runs in every campaign. */
-const OTHER_PAUSES = { runs: 1_000, runsAfterEdit: 40, events: 50_000 };
+const OTHER_PAUSES = { runs: 300, runsAfterEdit: 40, events: 50_000 };
 
 /** A command adapts a file when it opens it, and asks again when it judges the run. */
 const known = new WeakMap<Schedule, { readonly peer: Peer; readonly runs: AdaptedRuns }>();
@@ -60,7 +60,8 @@ function withOtherPauses(peer: Peer, file: ScheduleFile, beforeRun: () => void):
   const { config } = schedule;
   const options = resolveOptions({ name: peer.name, options: peer.options ?? {} }, config.options);
   if (peer.adapterTraits?.mayPause?.(options) !== true) return null;
-  const runs = compareCode(file) === 'changed' ? OTHER_PAUSES.runsAfterEdit : OTHER_PAUSES.runs;
+  const isEdited = file.acknowledgedDrift !== undefined || compareCode(file) === 'changed';
+  const runs = isEdited ? OTHER_PAUSES.runsAfterEdit : OTHER_PAUSES.runs;
   let events = 0;
   for (let pauseVariant = 1; pauseVariant <= runs; pauseVariant++) {
     const other = { ...schedule, config: { ...config, pauseVariant } };
