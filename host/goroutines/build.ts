@@ -349,7 +349,7 @@ function packageFiles(
     const tokens = tokenise(text);
     // A mark at the start of a branch must precede a scheduling point there.
     const edits: Edit[] =
-      insertions === 'all' ? [...traceEdits(tokens, 'Raft', isApplication).edits] : [];
+      insertions === 'all' ? [...traceEdits(syntax.get(text)!.nodes, { isApplication })] : [];
     if (insertions !== 'none')
       edits.push(
         ...schedulingEdits(syntax.get(text)!, `${basename(Dir)}/${name}`, (kind) =>

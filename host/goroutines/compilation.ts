@@ -8,7 +8,7 @@ import { restructure } from './control-flow.ts';
 import { patchedLibrary } from './runtime-patches.ts';
 
 /** Part of the cache's keys. Raise it when `restructure` or an inserted call changes. */
-export const REVISION = '3';
+export const REVISION = '4';
 
 export const WASM = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
 

@@ -8,10 +8,20 @@ import {
   type Edit,
   type Token,
 } from '../toolchain/tokens.ts';
-import { bodyOfFunction } from './trace-points.ts';
 
 /** The name under which a stub imports guest/sim. */
 const SIM = '_raftsimStub';
+
+/** Returns the opening brace of the function whose keyword is at `start`, or null if it is only a type. */
+function bodyOfFunction(tokens: readonly Token[], start: number): number | null {
+  // In `[]func(){...}`, the braces belong to the list.
+  if (tokens[start - 1]?.text === ']') return null;
+  for (let i = start + 1; i < tokens.length && !/^[\n;,)\]}=:]$/.test(tokens[i]!.text); i++) {
+    if (tokens[i]!.text === '{' && !/^(?:struct|interface)$/.test(tokens[i - 1]!.text)) return i;
+    if (isOpening(tokens[i]!.text)) i = closing(tokens, i);
+  }
+  return null;
+}
 
 /** The positions of the braces of each function that lies in no other one. */
 function bodiesIn(tokens: readonly Token[]): readonly (readonly [open: number, close: number])[] {

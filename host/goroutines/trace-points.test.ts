@@ -1,12 +1,13 @@
 import { expect, test } from '@jest/globals';
-import { applyEdits, tokenise } from '../toolchain/tokens.ts';
+import { functionsIn, parseGo } from '../toolchain/syntax.ts';
+import { applyEdits } from '../toolchain/tokens.ts';
 import { traceEdits } from './trace-points.ts';
 
 /** Instruments a function body that begins on line 1, with short names for what is inserted. */
 function instrument(body: string): string {
-  const [head, tail] = ['package p /*\n*/ func f() {', '\n}'];
-  const tokens = tokenise(head + body + tail).map((each) => ({ ...each, line: each.line - 1 }));
-  return applyEdits(head + body + tail, traceEdits(tokens).edits)
+  const [head, tail] = ['package p; var _ API = &Raft{}; func f() {', '\n}'];
+  const source = head + body + tail;
+  return applyEdits(source, traceEdits(parseGo([source])[0]))
     .slice(head.length, -tail.length)
     .replaceAll(/;?if _raftsim\.Tracing \{_raftsim\.(.*?\))\};?/g, '«$1»')
     .replaceAll(/_raftsim\.Made\((.*?)\)\.\(\*Raft\)/gs, '‹$1›');
@@ -21,8 +22,8 @@ test.each([
   'for ; a < b; rf.commit++ {«Wrote(1)»\n}',
   'for _, x := range []int{1} { rf.x = x«Wrote(1)» }',
   'if s := []T{1}; ok { rf.x = s«Wrote(1)» }',
-  'go func() { rf.ch <- m«Sent(rf . ch, 1)» }()',
-  'select {\ncase ch <- 1:«Sent(ch, 2)» «Returns()»return\ncase x := <-ch:\ndefault:\n}',
+  'go func() { rf.ch <- m«Sent(rf.ch, 1)» }()',
+  'select {\ncase ch <- 1: «Sent(ch, 2)»«Returns()»return\ncase ch <- 2:«Sent(ch, 3)» // why\ncase x := <-ch:\ndefault:\n}',
   'switch x := v.(type) {\ncase a, b: rf.x = x«Wrote(2)»\n}',
   'again:\nfor {\ncontinue again\n}',
   'chans[next()] <- 1\nreturn rf.x\npanic(f(&rf.x))',
@@ -38,22 +39,31 @@ test('a write in the header of an if is noticed when its body is skipped', () =>
   );
 });
 
-test('functions have the names of stack traces', () => {
+test('functions have their receivers and parameters', () => {
   const source = `package p
     type F func()
     func Make() interface{ M() } { return nil }
     func (rf *Raft) Start(f func()) {}
     func (Log) last() int { return 0 }`;
-  expect(traceEdits(tokenise(source)).functions).toEqual([
-    { name: 'Make', line: 3 },
-    { name: '(*Raft).Start', line: 4 },
-    { name: 'Log.last', line: 5 },
+  expect(functionsIn(parseGo([source])[0])).toMatchObject([
+    { name: 'Make', receiver: '', node: { line: 3 } },
+    { name: 'Start', receiver: '*Raft', self: 'rf', parameters: [{ name: 'f', type: 'func()' }] },
+    { name: 'last', receiver: 'Log', self: '_' },
   ]);
 });
 
 test('unfinished code is accepted', () => {
   const source =
     'package p\nfunc f() { if a.b = 1; c { } else { rf := &Raft{ x: func() { case ch <-';
-  for (let end = 0; end <= source.length; end++)
-    expect(() => traceEdits(tokenise(source.slice(0, end)))).not.toThrow();
+  for (const nodes of parseGo(Array.from(source, (_, end) => source.slice(0, end))))
+    expect(() => traceEdits(nodes, { isApplication: true })).not.toThrow();
+});
+
+test('results are marked, except that of an accessor', () => {
+  const source = `package p
+    func term() int { return rf.term }
+    func isFit() bool { return a > b }
+    func backUp() int { if a { return 1 }; return 2 }`;
+  const edited = applyEdits(source, traceEdits(parseGo([source])[0], { marksResults: true }));
+  expect(edited.split('\n').map((line) => line.split('Yields()').length - 1)).toEqual([0, 0, 1, 2]);
 });

@@ -3,7 +3,7 @@
  * call stands for every function of its name. A wrong guess about a helper never removes a scheduling
  * point: it only changes which line the point belongs to.
  */
-import { childOf, closest, type GoNode } from './syntax.ts';
+import { childOf, closest, parametersIn, type GoNode } from './syntax.ts';
 
 /** After `tries` the lock may be held. `relays` takes and releases it, or uses a channel, for the caller. */
 export type Effect = 'takes' | 'tries' | 'releases' | 'relays';
@@ -120,10 +120,9 @@ export class Locks {
       const exits = actions.filter((each) => !isCall(each));
       if (!calls.some(isDeferred) && exits.some(holdsAt)) return 'tries';
       // `withLock(func() { ... })` runs its caller's code.
-      const parameters = childOf(node, 'parameters')?.children.flatMap((each) => each.children);
-      const runs = ({ field, text }: GoNode): boolean =>
-        field === 'name' && actions.some((each) => isCall(each) && calleeOf(each).text === text);
-      return all.length > 0 && parameters?.some(runs) ? 'relays' : undefined;
+      const names = parametersIn(childOf(node, 'parameters')).map(({ name }) => name);
+      const runs = actions.some((each) => isCall(each) && names.includes(calleeOf(each).text));
+      return all.length > 0 && runs ? 'relays' : undefined;
     });
   }
 }

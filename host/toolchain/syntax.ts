@@ -102,3 +102,45 @@ export function closest(
   while (node !== undefined && !isMeant(node)) node = node.parent;
   return node;
 }
+
+/** A function or a method at the top level of a file. */
+export interface GoFunction {
+  readonly node: GoNode;
+  readonly body: GoNode;
+  readonly name: string;
+  /** The type of its receiver, such as `*Raft`, or ''. */
+  readonly receiver: string;
+  /** The name of its receiver, or `_`. */
+  readonly self: string;
+  readonly parameters: readonly Parameter[];
+}
+
+export interface Parameter {
+  /** `_` if it has none. */
+  readonly name: string;
+  readonly type: string;
+  /** Its name, or else its type. */
+  readonly node: GoNode;
+}
+
+export function functionsIn(nodes: readonly GoNode[]): readonly GoFunction[] {
+  return nodes[0]!.children.flatMap((node) => {
+    const [name, body] = [childOf(node, 'name')?.text, childOf(node, 'body')];
+    if (name === undefined || body === undefined) return [];
+    const [own] = parametersIn(childOf(node, 'receiver'));
+    const parameters = parametersIn(childOf(node, 'parameters'));
+    return { node, body, name, receiver: own?.type ?? '', self: own?.name ?? '_', parameters };
+  });
+}
+
+/** Lists the parameters or the results in brackets. */
+export function parametersIn(list: GoNode | undefined): readonly Parameter[] {
+  return (list?.children ?? []).flatMap((declaration) => {
+    const names = declaration.children.filter(({ field }) => field === 'name');
+    const type = declaration.text
+      .slice((names.at(-1)?.to ?? declaration.from) - declaration.from)
+      .trim();
+    if (names.length === 0) return [{ name: '_', type, node: declaration }];
+    return names.map((node) => ({ name: node.text, type, node }));
+  });
+}

@@ -1,6 +1,6 @@
 /**
- * Splits Go source into tokens. That is enough to find imports, declarations and statements, and it
- * saves compiling a tool around go/parser before the first run.
+ * Splits Go source into tokens, which is enough to find imports and declarations, and edits it. Statements
+ * need the tree of syntax.ts.
  */
 
 export interface Token {
@@ -22,7 +22,7 @@ const KEYWORDS = new Set(
 );
 
 /** Whether a token is an identifier, a number, or a keyword that may end a statement. */
-export function isWord(token: Token | undefined): boolean {
+function isWord(token: Token | undefined): boolean {
   return token !== undefined && /^[\p{L}\p{N}_]/u.test(token.text) && !KEYWORDS.has(token.text);
 }
 

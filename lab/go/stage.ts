@@ -15,6 +15,7 @@ import {
   importEdit,
   schedulingEdits,
 } from '../../host/toolchain/scheduling-points.ts';
+import { functionsIn, type GoFunction } from '../../host/toolchain/syntax.ts';
 import { persisterEdits } from './persister-edits.ts';
 import {
   DECLARES_PERSISTER,
@@ -77,17 +78,20 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
       const isPersister = file === persister.file && !/\bfunc Make \(/.test(file.code);
       const path = `${folderOf(directory)}/${stagedName(file.path)}`;
       if (insertions !== 'none' && !isPersister) {
-        const trace = traceEdits(file.tokens, 'Raft', false, undefined, true);
+        const parsed = syntax.get(file.text)!;
         // A mark at the start of a branch must precede a scheduling point there.
-        if (insertions === 'all') hooks.push(...trace.edits);
+        if (insertions === 'all') hooks.push(...traceEdits(parsed.nodes, { marksResults: true }));
         hooks.push(
-          ...schedulingEdits(syntax.get(file.text)!, name, (kind) =>
-            kind === 'wait' ? 'TracedPoint()' : null,
-          ),
+          ...schedulingEdits(parsed, name, (kind) => (kind === 'wait' ? 'TracedPoint()' : null)),
         );
         traced[path] = file.path;
-        for (const { name: full, line } of directory === raft.directory ? trace.functions : []) {
-          functions[full.replace('(*Raft).', '')] = { file: file.path, line, function: full };
+        for (const each of directory === raft.directory ? functionsIn(parsed.nodes) : []) {
+          const full = nameInStacks(each);
+          functions[full.replace('(*Raft).', '')] = {
+            file: file.path,
+            line: each.node.line,
+            function: full,
+          };
         }
       }
       if (hooks.length > 0) hooks.push(importEdit(file.tokens, `${MODULE}/${OURS}/host`));
@@ -131,6 +135,11 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
   for (const [name, text] of moduleFiles(sources)) files.set(name, text);
   const places = all.flatMap(({ path, text }) => helperPlaces(syntax.get(text)!, path));
   return { files, origins, index: { files: traced, functions }, helperPlaces: places };
+}
+
+/** `Make`, `(*Raft).Start` or `Log.last`. */
+function nameInStacks({ receiver, name }: GoFunction): string {
+  return receiver === '' ? name : `${receiver.replace(/^\*.*/, '($&)')}.${name}`;
 }
 
 /** Returns the tokens of the fields of `ApplyMsg`. */

@@ -385,7 +385,8 @@ describeWithGo("a directory's own tests", () => {
 
     test('a race has the pause that another goroutine has overtaken', async () => {
       const { pauses } = await explain(STORE, 'TestLosesAppend');
-      const place = `${lineOf(STORE, 'between')} in Serve`;
+      // A pause after the Unlock is as good as one before the next Lock.
+      const place = `(${lineOf(STORE, 'between')}|${lineOf(STORE, 'again')}) in Serve`;
       expect(pauses).toContainEqual(
         expect.stringMatching(`^S0 is paused for \\S+ ms, at ${place}.* change values\\["k"]$`),
       );

@@ -120,7 +120,8 @@ describe('the output of a run', () => {
 
 describe('scheduling points', () => {
   const text = 'package raft\nfunc f() {\nmu.Lock()\ndefer mu.Unlock()\nmu.Unlock()\nfor {\n}\n}\n';
-  const points = (edited: string): unknown => edited.match(/(?:Point|Tick|Turn|Think)\(\d*/g);
+  const points = (edited: string): unknown =>
+    edited.match(/(?:Point|PointAfter|Tick|Turn|Think)\(\d*/g);
 
   test('keep their identities and lines when a print is added', () => {
     const edited = instrument(text, 'raft.go', COURSE);
@@ -128,6 +129,18 @@ describe('scheduling points', () => {
     expect(edited.split('\n')).toHaveLength(text.split('\n').length);
     const printing = text.replace('mu.Lock', 'println(1)\n$&');
     expect(points(instrument(printing, 'raft.go', COURSE))).toEqual(points(edited));
+  });
+
+  test('have an identity for each call of a helper', () => {
+    const helper = 'func with(f func()) { mu.Lock(); f(); mu.Unlock() }';
+    const edited = instrument(
+      `package raft\n${helper}\nfunc g() { with(a); with(b) }`,
+      'a.go',
+      OTHER,
+    );
+    const calls = edited.match(/(?:Point\w*|Via)\(\d+/g);
+    expect(calls.join().replaceAll(/\(\d+/g, '')).toBe('Point,PointAfter,Via,Via');
+    expect(new Set(calls).size).toBe(4);
   });
 
   test('precede a Store that is a statement', () => {

@@ -53,8 +53,8 @@ type simState struct {
 	thread uint32
 	// quiet is positive while it formats text.
 	quiet uint32
-	// via is the identity that Via has given to its next scheduling point, or 0.
-	via uint32
+	// via and lastVia are the ids that Via has given to its next and its last scheduling point, or 0.
+	via, lastVia uint32
 	// since is when it last ran, or in the queues when it may run.
 	since int64
 	// delay is how long it is held when it next becomes runnable.

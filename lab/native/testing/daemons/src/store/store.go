@@ -24,7 +24,7 @@ func (kv *KVServer) Serve(args *Request, reply *Reply) {
 	kv.mu.Lock()
 	reply.Value = kv.values[args.Key]
 	kv.mu.Unlock() // between
-	kv.mu.Lock()
+	kv.mu.Lock()   // again
 	defer kv.mu.Unlock()
 	switch value, isCached := kv.cached[args.Key]; {
 	case atomic.LoadInt32(&kv.dead) != 0:
