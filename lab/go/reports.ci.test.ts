@@ -15,6 +15,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { solutionOf } from '../api/guest.ts';
 import { bridgedPeer } from '../bridge/peer.ts';
 import { goLab } from './go-lab.ts';
+import { CRASH_MISTAKES } from './testing/crash-mistakes.ts';
 import { describeWithGo, GO_ENVIRONMENT } from './testing/go.ts';
 import { writeSolution } from './testing/solution.ts';
 import { TRACED_MISTAKES } from './testing/traced-mistakes.ts';
@@ -23,7 +24,7 @@ jest.setTimeout(300_000);
 
 /** Returns the recording of a mistake's failure, and the findings and steps of its report in one line each. */
 async function explained(name) {
-  const { changes, file } = TRACED_MISTAKES[name];
+  const { changes, file } = TRACED_MISTAKES[name] ?? CRASH_MISTAKES[name];
   const cwd = writeSolution(temporaryFolder(), changes, file);
   const given = bridgedPeer(solutionOf(await goLab(cwd)));
   const path = `${process.cwd()}/lab/go/testing/schedules/${name}.json`;
@@ -64,5 +65,12 @@ describeWithGo('the report on a solution in Go', () => {
     const { text, steps } = await explained('cond-accepts-old');
     expect(text).toMatch(/^ Look at \S+ in \S+applier, then \S+ in \S+CondInstallSnapshot/);
     expect(steps).toContain('gets true from CondInstallSnapshot; its service installs snapshot 1');
+  });
+
+  test.each([
+    ['start-blocks-after-kill', /^ Look at \S+ in \S+Start, then \S+ in \S+Kill/],
+    ['lost-signal', /^ Look at \S+ in \S+applier.* Suspect #\d+: n\d raised commitIndex above/],
+  ])('names the function at fault for %s', async (name, report) => {
+    expect((await explained(name)).text).toMatch(report);
   });
 });

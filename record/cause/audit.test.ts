@@ -197,12 +197,12 @@ test('a log and a snapshot that were not saved together are traced to their save
   const run = replicated().step(
     2,
     { isSilent: true },
-    'trim log=1:',
+    'trim<first log=1:',
     'first save=0',
     'first save=9',
   );
   expect(restart(run, {}, 'load epoch=1', 'load choice=0', 'load log=1:').remarks).toEqual([
-    'first: saved a log after index 1, but restarted in #8 with a log after 1 and a service at 0',
+    'first: trimmed its log up to 1, but restarted in #8 with a log after 1 and a service at 0',
   ]);
   const erased = replicated().step(2, { storedSnapshot: 1 }).step(2, {}, 'persist save=0');
   expect(erased.remarks).toEqual(['persist: saved an empty snapshot in place of the one up to 1']);

@@ -240,9 +240,10 @@ class Auditor {
     const [base, oldBase] = [baseOf(after), baseOf(before)];
     if (loss === undefined && (base > snapshot || (base < snapshot && oldBase === snapshot))) {
       const cut = Math.max(base, snapshot);
-      const [deed] = past.flatMap((it) => it.saves).find(([, it]) => baseOf(it) === cut) ?? [];
+      const trim = past.findLast((it) => baseOf(it.after) === cut && baseOf(it.before) < cut);
+      const deed = trim?.saves[0]?.[0] ?? trim?.deeds.findLast(({ entries }) => entries);
       const outcome = `restarted in #${event} with a log after ${base} and a service at ${snapshot}`;
-      return [[deed, `saved a log after index ${cut}, but ${outcome}`]];
+      return [[deed, `trimmed its log up to ${cut}, but ${outcome}`]];
     }
     const [writes, now, old] = loss ?? this.losses(before, after, snapshot)[0] ?? [];
     if (writes === undefined) return [];

@@ -1,5 +1,5 @@
 /** Explains the failure of a lab solution from the acts that its host reports, and chooses the functions to look at. */
-import type { PeerId, SourceLocation } from '../../contract/peer.ts';
+import { NONE, type PeerId, type SourceLocation } from '../../contract/peer.ts';
 import type { Recording } from '../recording.ts';
 import type { Deed, LocatedActs } from '../source.ts';
 import { audit, type Remark } from './audit.ts';
@@ -41,6 +41,8 @@ export function withActs(recording: Recording, conflict: Conflict, acts: Located
   // What follows from a first mistake says little about it. After a wrong restart, however, the save is a suspect too.
   const gap = found.length > 0 && !found[0]![0].isStart ? [[]] : [];
   const last = related.map(([deed]) => linesOf(deeds, deed));
+  const isKilled = recording.violation!.facts['during'] === 'crash';
+  if (isKilled) last.unshift(deeds.find(({ node }) => node === NONE)?.stack ?? []);
   const { lastWrite: _, ...rest } = conflict;
   return {
     ...rest,
