@@ -69,12 +69,12 @@ describe('a class that keeps entries behind its snapshot', () => {
   );
 
   test(
-    'loses no check until it writes its snapshot method',
+    'is incomplete, but loses no check, until it writes its snapshot method',
     async () => {
       const path = writeTrailingEntries(temporaryFolder(), '0');
       const text = readFileSync(path, 'utf8');
       writeFileSync(path, text.replace(/(?<=snapshot: Uint8Array\): void \{)[^]*?\n {2}\}/, '}'));
-      expect(await fuzz(path, '1')).toEqual([0]);
+      expect(await fuzz(path, '1')).toEqual([6]);
     },
     SLOW_MS,
   );

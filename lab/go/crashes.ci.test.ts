@@ -51,8 +51,7 @@ describeWithGo('a solution in Go', () => {
   });
 
   test('passes if its Kill waits for goroutines that apply and call', async () => {
-    const waits = `rf.mu.Lock(); message := ApplyMsg{}; rf.mu.Unlock()
-	rf.applyCh <- message
+    const waits = `for i := 1; i < 3; i++ { rf.applyCh <- ApplyMsg{CommandValid: true, Command: i, CommandIndex: i} }
 	rf.peers[(rf.me+1)%3].Call("Raft.RequestVote", &RequestVoteArgs{}, &RequestVoteReply{})
 	time.Sleep(3 * time.Second)`;
     const cli = solution(killing(waits));
