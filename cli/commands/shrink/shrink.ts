@@ -24,13 +24,12 @@ import type { CounterexampleTrace } from '../../../record/counterexample/counter
 import type { Failing } from '../../../search/shrink/trial.ts';
 import { printRows } from '../../output/report.ts';
 import { describeBest } from '../fuzz/failure.ts';
-import { printOtherCheck, printShrunkViolation, stepLines } from '../../output/counterexample.ts';
 import { fillHelp } from '../../output/help.ts';
 import { acceptStatus, checkRun, resolveRun, toRunnable } from '../../options/open-run.ts';
 import { outputFile, requireOther } from '../../options/output.ts';
 import { parseDuration, parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
-import { printDisabled } from '../../output/violation.ts';
+import { printDisabled, printInFull, printOtherCheck } from '../../output/violation.ts';
 import { printViolation } from '../../output/print-violation.ts';
 import { nowMs } from '../../output/progress.ts';
 import { commandLine } from '../../output/command-lines.ts';
@@ -142,8 +141,8 @@ async function shrinkTarget(
     if (violation !== null) {
       if (report instanceof RaftSimError) printViolation(terminal, violation, { hasRule: false });
       else {
-        printOtherCheck(terminal, violation, report.story);
-        printShrunkViolation(terminal, report.story);
+        printOtherCheck(terminal, violation, report.story.header.violation?.property);
+        printInFull(terminal, report.story, MAX_STEPS);
       }
       printRows(terminal, [['Peer', describePeer(scenario.peer)]]);
     }
@@ -188,7 +187,7 @@ function decisionsIn(path: string): number {
 
 function print(
   terminal: Terminal,
-  { result, recorded, story, obstacle, timeIsUp, isEarlier }: ShrinkOutcome,
+  { result, recorded, obstacle, timeIsUp, isEarlier }: ShrinkOutcome,
   elapsedMs: number,
   interrupted: boolean,
 ): void {
@@ -206,9 +205,6 @@ function print(
   printDisabled(terminal, recorded.result.unwatched);
   row('Search', `${plural(runs, 'run')} in ${formatDuration(elapsedMs)}; ${minimal}`);
   if (obstacle !== null) row('Stopped', `shrinking ended early: ${printable(obstacle)}`);
-  out('');
-  stepLines(terminal, story, MAX_STEPS).forEach(out);
-  out('');
 }
 
 /** The counterexample as text and as a diagram, for a pull request comment. */
