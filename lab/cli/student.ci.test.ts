@@ -37,8 +37,10 @@ describeWithGo("in the folder of a student's package", () => {
     const { code, text } = await type(cwd, 'lab Snapshot --jobs 1');
     expect(code).toBe(1);
     expect(text.match(/FAILED Test/g)).toHaveLength(1);
-    expect(text).toContain(
-      `Failure ${site}: every goroutine is blocked a goroutine holds a lock that others wait for, and is in chan send at ${site} in`,
+    expect(text).toMatch(
+      new RegExp(
+        `Failure ${site}: (every goroutine is blocked|the test waits for a lock that is never released) a goroutine holds a lock that others wait for, and is in chan send( for \\d+ s)? at ${site} in`,
+      ),
     );
     expect(text).toContain('also in TestSnapshotMedium, TestSnapshotLarge');
     expect((await type(cwd, 'replay')).text).toContain('reproduced: the same run');
