@@ -34,6 +34,16 @@ test('it still makes its failure known', async () => {
   expect(text).not.toMatch(/VIOLATION|now violates/);
 });
 
+test('it is adapted although the campaign disables another of the checks', async () => {
+  const decisions = STORED.decisions.with(0, { ...STORED.decisions[0], node: 3 });
+  const { text } = await cli(
+    'fuzz --regressions . --runs 1 --jobs 1 --no-shrink',
+    { without: ['Election Timer'] },
+    { decisions, peer: { ...STORED.peer, file: PEER } },
+  );
+  expect(text).toContain('VIOLATION of Start Index (local) in regression stored');
+});
+
 test('a file of 0.15.0 that disables Effect Consistency keeps the checks disabled', async () => {
   const { text } = await cli('replay stored.json', { without: ['Effect Consistency'] });
   expect(text).not.toContain('returned index 0');
