@@ -21,6 +21,26 @@ test(
   SLOW_MS,
 );
 
+test.each([
+  ['has no kill', 'kill = undefined;'],
+  [
+    'ignores snapshots until its log is long',
+    'snapshot(index, data) { if (index - this.log.lastIncludedIndex > 80) super.snapshot(index, data); }',
+  ],
+])(
+  'fuzz passes a class that %s',
+  async (_, member) => {
+    const cwd = temporaryFolder();
+    const complete = JSON.stringify(resolve('lab/examples/complete/raft.ts'));
+    const text = `import { Raft } from ${complete};\nexport default class extends Raft { ${member} }`;
+    writeFileSync(join(cwd, 'peer.ts'), text);
+    const args = ['fuzz', '--peer', 'peer.ts', '--runs', '4', '--jobs', '1', '--no-shrink'];
+    const { out, code } = await runProgramAlone(args, { cwd });
+    expect({ out, code }).toMatchObject({ code: 0 });
+  },
+  SLOW_MS,
+);
+
 describe('a class that keeps entries behind its snapshot', () => {
   /** Returns the exit code, the warnings, and the gaps of the pass that concern the log. */
   async function fuzz(peer, runs) {
