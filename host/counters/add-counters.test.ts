@@ -10,7 +10,7 @@ import { formatLcov } from '../../cli/output/lcov.ts';
 import { CodeObserver, countableCode, COUNTERS, countersOf } from '../../lib/node/code-counters.ts';
 import type { CodeCoverage } from '../../project/config/reporter.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { withoutProbes } from '../realm/instrument.ts';
+import { withoutProbes } from '../../lib/probes.ts';
 import { addCounters, type CountableBundle } from './add-counters.ts';
 
 const folder = temporaryFolder();

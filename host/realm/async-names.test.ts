@@ -2,7 +2,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
 import { withAsyncNames } from './async-names.ts';
-import { withoutProbes } from './instrument.ts';
+import { withoutProbes } from '../../lib/probes.ts';
 
 const { code } = transformSync(
   `const save = () => note();

@@ -41,6 +41,25 @@ test.each([
   SLOW_MS,
 );
 
+test(
+  'a report names the lines of a class whose snapshot has a statement but ignores its data',
+  async () => {
+    const cwd = temporaryFolder();
+    const complete = JSON.stringify(resolve('lab/examples/complete/raft.ts'));
+    const text = `import { Raft } from ${complete};
+      export default class extends Raft {
+        snapshot(index, data) { this.asked = index; }
+        start(command) { return { ...super.start(command), index: 0 }; }
+      }`;
+    writeFileSync(join(cwd, 'peer.ts'), text);
+    const args = ['fuzz', '--peer', 'peer.ts', '--runs', '4', '--jobs', '1', '--no-shrink'];
+    const { out } = await runProgramAlone(args, { cwd });
+    expect(out).toContain('VIOLATION of Start Index');
+    expect(out).not.toContain('Source lines may be missing');
+  },
+  SLOW_MS,
+);
+
 describe('a class that keeps entries behind its snapshot', () => {
   /** Returns the exit code, the warnings, and the gaps of the pass that concern the log. */
   async function fuzz(peer, runs) {
