@@ -70,6 +70,16 @@ describeWithGo("a Raft with tests of its own, and without the course's", () => {
     }
   });
 
+  test('gets only its own if the port cannot host it', async () => {
+    const folder = writeCheckout(temporaryFolder());
+    for (const name of readdirSync(folder)) rmSync(join(folder, name));
+    const make = 'package raft\nimport "6.5840/labrpc"\nfunc Make(peers []*labrpc.ClientEnd) {}\n';
+    writeFileSync(join(folder, 'raft.go'), make);
+    writeFileSync(join(folder, 'test_test.go'), failingTests('TestMine'));
+    const { code, text } = await type(folder, 'lab');
+    expect([code, text]).toEqual([1, expect.stringMatching(/TestMine.*the port cannot host/)]);
+  });
+
   test('is fuzzed from a sibling folder', async () => {
     const { out } = await type(join(root, 'labrpc'), 'fuzz --runs 1 --jobs 1 --reporter json');
     expect(JSON.parse(out)).toMatchObject({ peer: { name: 'go' }, scenario: 'lab-3' });
