@@ -117,4 +117,6 @@ test("fuzz does not test the built-in Raft in place of a regression's peer", asy
   writeFileSync(join(cwd, 'scenarios/regressions/a.json'), JSON.stringify(file));
   const { code, text } = await type(cwd, 'fuzz --runs 1 --jobs 1');
   expect([code, text]).toEqual([3, expect.stringContaining('add --peer mine.ts')]);
+  // This scenario would refuse that peer.
+  expect(await type(cwd, 'fuzz --scenario audit --runs 1 --jobs 1')).toMatchObject({ code: 0 });
 });

@@ -8,6 +8,8 @@ import {
 } from '../../../campaign/corpus/regressions.ts';
 import { corpusDigest } from '../../../campaign/kinds/fuzz/definition.ts';
 import { printable } from '../../../lib/errors.ts';
+import { scenarioNamed } from '../../../scenarios/index.ts';
+import { withPeerUnderTest } from '../../../scenarios/subject.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { currentSetup, fileOfPeer } from '../../../project/config/under-test.ts';
 import { usageError } from '../../options/parse.ts';
@@ -74,9 +76,15 @@ function corpusIn(
   }
   // A user who has forgotten `--peer` would get a pass of the built-in Raft.
   const users = others.find(({ file }) => file.peer.file !== undefined);
-  if (users !== undefined && fileOfPeer(scenario.peer) === undefined)
+  if (users !== undefined && fileOfPeer(scenario.peer) === undefined && takesPeer(scenario))
     throw otherPeerError(users.file.peer, 'the built-in Raft', users.path);
   return { regressions, digest: corpusDigest(regressions), skipped: describeOthers(others) };
+}
+
+/** Whether the scenario would run a user's peer, unlike one that always runs its own. */
+function takesPeer({ name, peer }: Scenario): boolean {
+  const other = { ...peer };
+  return withPeerUnderTest(other, () => scenarioNamed(name)?.peer) === other;
 }
 
 /** Names the peers of `others`, because the user may have tested the wrong one. */
