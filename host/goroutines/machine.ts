@@ -15,6 +15,7 @@ import {
 import { Wasi } from '../wasm/wasi.ts';
 import { InputLog, type Step } from './input-log.ts';
 import { describeWaits, toGoCrash, type FileNames } from './stacks.ts';
+import type { Symbols } from './symbols.ts';
 
 /** The inputs and outputs that all guests have. */
 const [STACKS, TRACE, FRAME] = [64, 65, 66];
@@ -199,8 +200,8 @@ export class Machine {
   }
 
   /** Groups the user's goroutines by where they wait. */
-  waits(): readonly string[] {
-    return describeWaits(this.inspect(STACKS), this.program.names);
+  waits(isHelper?: Symbols['isHelper']): readonly string[] {
+    return describeWaits(this.inspect(STACKS), this.program.names, isHelper);
   }
 
   /** Returns the actions of the last step, if it was traced. */

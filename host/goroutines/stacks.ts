@@ -1,5 +1,6 @@
 /** Describes the crashes and the waits of a guest by the lines of the user's files. */
 import type { SourceNote } from '../../contract/index.ts';
+import { withoutLeading } from '../../lib/arrays.ts';
 import { findCrash, splitLines } from '../lines/crash-report.ts';
 import {
   belowPanic,
@@ -82,11 +83,18 @@ function suspicion(state: string, depth: number): number {
   return /^sleep|Cond/.test(state) ? 0 : 20 + depth;
 }
 
-/** Groups the goroutines of a dump by where they wait: `2 goroutines in sync.Mutex.Lock at ...`. */
-export function describeWaits(dump: string, names: FileNames): readonly string[] {
+/**
+ * Groups the goroutines of a dump by where they wait: `2 goroutines in sync.Mutex.Lock at ...`. A wait in a
+ * function that only locks for its caller belongs to that caller.
+ */
+export function describeWaits(
+  dump: string,
+  names: FileNames,
+  isHelper: (frame: NamedFrame) => boolean = () => false,
+): readonly string[] {
   const groups = new Map<string, { count: number; readonly rank: number }>();
   for (const trace of goroutinesIn(splitLines(dump))) {
-    const all = namedFrames(printedFrames(trace), names);
+    const all = withoutLeading(namedFrames(printedFrames(trace), names), isHelper);
     if (all.length === 0) continue;
     // An adapter's frames matter only if the library has none.
     const ofLibrary = all.filter(({ place }) => !place.startsWith(ADAPTER));
@@ -96,6 +104,7 @@ export function describeWaits(dump: string, names: FileNames): readonly string[]
     let state = /\[([^,\]]+)/.exec(trace[0]!)?.[1] ?? '';
     if (inside('(*ClientEnd).Call(') || inside('(*Pending).Wait(')) state = 'Call';
     else if (inside('write(')) state = 'a write';
+    else if (inside('Point(')) state = 'a pause';
     else if (inside('checkLoop(')) state = 'a busy loop';
     const text = `in ${state} at ${describeFrames(frames)}`;
     const group = groups.get(text) ?? { count: 0, rank: -suspicion(state, frames.length) };

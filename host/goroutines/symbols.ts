@@ -1,7 +1,7 @@
 /** Resolves the return addresses that guest/shared/record.go records into the user's lines. */
 import type { SourceLocation, SourceNote } from '../../contract/index.ts';
 import { withoutLeading } from '../../lib/arrays.ts';
-import { withoutPackage } from '../../lib/node/go-stacks.ts';
+import { withoutPackage, type NamedFrame } from '../../lib/node/go-stacks.ts';
 import type { GoCrash } from './stacks.ts';
 
 export type Stack = readonly SourceLocation[];
@@ -49,6 +49,10 @@ export class Symbols {
     this.stacks.set(text, stack);
     return stack;
   }
+
+  /** Whether a frame of a stack trace is at one of the `helperPlaces`. */
+  readonly isHelper = ({ path, line }: NamedFrame): boolean =>
+    this.helperPlaces.includes(`${this.files[path]}:${line}`);
 
   notesOfCrash({ name, frames }: GoCrash): SourceNote[] {
     const stack = frames.flatMap((each) => this.locate(each.path, each.line, each.function) ?? []);

@@ -59,11 +59,15 @@ test('unfinished code is accepted', () => {
     expect(() => traceEdits(nodes, { isApplication: true })).not.toThrow();
 });
 
-test('results are marked, except that of an accessor', () => {
+test("results are marked, except those of an accessor and of a lock's helper", () => {
   const source = `package p
     func term() int { return rf.term }
     func isFit() bool { return a > b }
-    func backUp() int { if a { return 1 }; return 2 }`;
+    func backUp() int { if a { return 1 }; return 2 }
+    func request() *Args { return &Args{rf.term} }
+    func guard() func() { rf.mu.Lock(); return rf.mu.Unlock }`;
   const edited = applyEdits(source, traceEdits(parseGo([source])[0], { marksResults: true }));
-  expect(edited.split('\n').map((line) => line.split('Yields()').length - 1)).toEqual([0, 0, 1, 2]);
+  expect(edited.split('\n').map((line) => line.split('Yields()').length - 1)).toEqual([
+    0, 0, 1, 2, 1, 0,
+  ]);
 });

@@ -90,7 +90,12 @@ function returnEdits(node: GoNode, { isApplication, marksResults }: TraceOptions
   const result = childOf(node.parent?.parent?.parent, 'result');
   const isAccessor =
     result !== undefined && result.text !== 'bool' && node.parent!.from === node.from;
-  return marksResults === true && !isAccessor ? [insert(node.from, guarded('Yields()'))] : [];
+  // A function that returns a function usually only takes a lock.
+  if (result?.type === 'function_type') return [];
+  const buildsValue = /^return\s+&?\w+\{/.test(node.text);
+  return marksResults === true && (buildsValue || !isAccessor)
+    ? [insert(node.from, guarded('Yields()'))]
+    : [];
 }
 
 /** The channel is evaluated again, so it must be a plain name such as `rf.applyCh`. */

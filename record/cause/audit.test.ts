@@ -193,6 +193,16 @@ test('a change that is lost in a crash is blamed only if no save followed it', (
   ]);
 });
 
+test('a wrong record of a follower precedes the commit that relies on it', () => {
+  const { remarks } = replicated().step(
+    1,
+    { lastApplied: 2 },
+    'credit seen[1]=2',
+    'count decided=2',
+  );
+  expect(remarks.map((it) => it.split(':')[0])).toEqual(['credit', 'count']);
+});
+
 test('a log and a snapshot that were not saved together are traced to their save', () => {
   const run = replicated().step(
     2,

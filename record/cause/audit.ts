@@ -54,7 +54,8 @@ interface Leader {
 /** Something that a restart lacks: a test for the lines that write it, its new value and its old one. */
 type Loss = readonly [writes: (deed: Deed) => boolean, now: string, old: string];
 
-const RULES = ['vote', 'log', 'commit', 'save', 'progress'] as const;
+/** A wrong record of a follower precedes the commit that relies on it. */
+const RULES = ['vote', 'log', 'progress', 'commit', 'save'] as const;
 
 class Auditor {
   readonly sections: readonly Section[];

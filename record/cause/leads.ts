@@ -15,13 +15,17 @@ import { Steps, takesOffice } from './steps.ts';
 type Lines = readonly SourceLocation[];
 
 /** A function with more callers than this is an accessor, and seldom at fault. */
-const MAX_CALLERS = 2;
+const MAX_CALLERS = 3;
+
+/** So many functions fit into the first lines of a report. */
+const MAX_FUNCTIONS = 4;
 
 /** Adds to `conflict`, which has the line at which the check failed, the acts that may have led there. */
 export function withActs(recording: Recording, conflict: Conflict, acts: LocatedActs): Conflict {
   const { deeds, quote } = acts;
   const steps = new Steps(recording);
   const found = distinct(audit(steps, deeds));
+  const holder = distinct(holderRemark(recording, deeds));
   const related = distinct((conflict.stall ? stallRemarks : serverRemarks)(steps, deeds));
   const sideOf = ([deed, words]: readonly [Deed, string]): Side => {
     const { event, node } = deed;
@@ -43,12 +47,17 @@ export function withActs(recording: Recording, conflict: Conflict, acts: Located
   const last = related.map(([deed]) => linesOf(deeds, deed));
   const isKilled = recording.violation!.facts['during'] === 'crash';
   if (isKilled) last.unshift(deeds.find(({ node }) => node === NONE)?.stack ?? []);
+  const waits = waitsIn(recording, conflict);
+  // A goroutine that blocks in a send or spins is a better guess than the last one that has acted.
+  const isStuck = /goroutines? in (?:chan send|a busy loop)/.test(recording.violation!.message);
+  waits.splice(Number(isStuck), 0, ...holder.map(([deed]) => linesOf(deeds, deed).slice(0, 2)));
+  const others = distinct([...holder, ...related]);
   const { lastWrite: _, ...rest } = conflict;
   return {
     ...rest,
     ...(found.length > 0 && { misstep: null }),
-    suspects: [...found.map(sideOf), ...shown, ...related.map(sideOf)].slice(0, MAX_SUSPECTS),
-    lookAt: rank([first, ...waitsIn(recording, conflict), ...gap, ...later, ...noticed, ...last]),
+    suspects: [...found.map(sideOf), ...shown, ...others.map(sideOf)].slice(0, MAX_SUSPECTS),
+    lookAt: rank([first, ...waits, ...gap, ...later, ...noticed, ...last]),
   };
 }
 
@@ -61,24 +70,47 @@ function distinct(remarks: readonly Remark[]): (readonly [Deed, string])[] {
   });
 }
 
-/** The line of a deed, its caller, the last helper whose result it had, and its other callers. */
+/** Whether a deed is only the result of an accessor or of the course's own `killed`. */
+function isTrivial(deeds: readonly Deed[], { isResult, stack }: Deed): boolean {
+  const { function: name = '' } = stack[0]!;
+  if (!isResult) return false;
+  const calls = deeds.filter((it) => it.stack[0]!.function === name);
+  const callers = new Set(calls.map((it) => it.stack[1]?.function));
+  return name.endsWith('.killed') || callers.size > MAX_CALLERS;
+}
+
+/**
+ * The line at which the goroutine of a deed was overtaken, the line of the deed, and its callers. Between those
+ * are the last helpers whose results they had.
+ */
 function linesOf(deeds: readonly Deed[], deed: Deed): Lines {
-  const { event, goroutine, stack } = deed;
-  const isHelper = ({ function: name = '' }: SourceLocation): boolean => {
-    const calls = deeds.filter((it) => it.stack[0]!.function === name);
-    const isSpecial = new Set(calls.map((it) => it.stack[1]?.function)).size <= MAX_CALLERS;
-    // The course's own `killed` precedes almost everything.
-    return isSpecial && !name.endsWith('.killed') && stack.every((it) => it.function !== name);
-  };
-  const helpers = deeds
+  const { node, goroutine, stack, pause } = deed;
+  const isOwn = (line?: SourceLocation): boolean =>
+    stack.some((it) => it.function === line?.function);
+  const results = deeds
     .slice(0, deeds.indexOf(deed))
-    .filter((it) => it.isResult && it.event === event && it.goroutine === goroutine)
-    .map((it) => it.stack[0]!);
+    .filter((it) => it.isResult && it.node === node && it.goroutine === goroutine)
+    .filter((it) => !isOwn(it.stack[0]) && isOwn(it.stack[1]));
+  const helpers = distinct(results.toReversed().map((it) => [it, '']))
+    .filter(([it]) => !isTrivial(deeds, it))
+    .map(([it]) => it.stack[0]!);
   // `Make` has only started the goroutine.
-  const frames = stack.filter(
-    (it, at) => it.function !== stack[at - 1]?.function && (deed.isStart || it.function !== 'Make'),
+  const frames = [...(pause?.stack.slice(0, 1) ?? []), ...stack].filter(
+    (it, at, all) => isFirstIn(it, at, all) && (deed.isStart || it.function !== 'Make'),
   );
-  return frames.toSpliced(2, 0, ...helpers.filter(isHelper).slice(-1));
+  return frames.toSpliced(3, 0, ...helpers.slice(1, 2)).toSpliced(2, 0, ...helpers.slice(0, 1));
+}
+
+function isFirstIn(line: SourceLocation, at: number, all: Lines): boolean {
+  return all.findIndex((other) => other.function === line.function) === at;
+}
+
+/** While a goroutine keeps the lock no other gets far, so it is usually the last one that has acted. */
+function holderRemark({ violation }: Recording, deeds: readonly Deed[]): Remark[] {
+  const { message, peer, facts } = violation!;
+  if (facts['during'] === 'crash' || !/goroutines? in \S*Mutex/.test(message)) return [];
+  const deed = deeds.findLast((it) => it.node === peer && !isTrivial(deeds, it));
+  return [[deed, 'acted, and later waited for a lock']];
 }
 
 /** The lines of the goroutines that most likely hold up the others. Only the words of a report have them. */
@@ -95,8 +127,8 @@ function rank(lists: readonly Lines[]): Lines {
   return lists
     .flatMap((list, i) => list.map((line, j) => ({ ...line, cost: 1.5 * i + j })))
     .toSorted((a, b) => a.cost - b.cost)
-    .filter((it, at, all) => all.findIndex((other) => other.function === it.function) === at)
-    .slice(0, MAX_SUSPECTS)
+    .filter(isFirstIn)
+    .slice(0, MAX_FUNCTIONS)
     .map(({ file, line, function: name }) => ({
       file: file.replace(/^.*[/\\]/, ''),
       line,
@@ -115,6 +147,7 @@ function serverRemarks(steps: Steps, deeds: readonly Deed[]): Remark[] {
   // A function that returns with the lock leaves no goroutine behind.
   if (violation.message.includes('does not return'))
     return [last('returned', (it) => it.text && (it.to ?? it.action === 'answer'))];
+  if (violation.facts['during'] === 'crash') return [];
   if (!isOutOfTurn(violation) && violation.kind !== 'contract') return [];
   const sender = life.findLast(({ action }) => action === 'apply')?.goroutine;
   const shared = new Set(life.flatMap((it) => (it.goroutine === sender && it.field) || []));
@@ -153,7 +186,16 @@ function stallRemarks(steps: Steps, deeds: readonly Deed[]): Remark[] {
       last(node, `raised ${commit} above what it applied in the end`, (it) => it.field === commit),
     )
     .find(([it]) => it && it.value! > (steps.finalView(it.node)?.lastApplied ?? Infinity));
-  if (idle) return [[deeds.findLast(({ action }) => action === 'apply'), 'sent on applyCh'], idle];
+  if (idle) {
+    const sends = deeds.filter(({ action }) => action === 'apply');
+    const send = sends.findLast(({ node }) => node === idle[0]!.node) ?? sends.at(-1);
+    // An applier usually waits in the function in which it collects its entries.
+    const collects = (it: Deed): unknown =>
+      it.goroutine === send!.goroutine && (it.field ?? it.isResult) && !isTrivial(deeds, it);
+    const words = 'acted in the goroutine that sends on applyCh';
+    const collected = send ? [last(send.node, words, collects)] : [];
+    return [...collected, idle, [send, 'sent on applyCh']];
+  }
   // Only a reply has a text.
   const call = last(main, `called n${partner}`, (it) => it.to === partner && !it.text);
   const reply = last(partner, `answered n${main}`, (it) => it.to === main && it.text);

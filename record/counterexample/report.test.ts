@@ -144,6 +144,12 @@ test.each([
   },
 );
 
+test('a row of two lines precedes a sentence that would push its end out of the first five', () => {
+  const violation = { ...VIOLATION, message: Array(3).fill('x'.repeat(80)).join(' ') };
+  const lookAt = ['  Look at    a.go:2, then', '             a.go:9'];
+  expect(violationLines(violation, 100, { lookAt }).slice(0, 2)).toEqual(lookAt);
+});
+
 test('a recovery has all its faults, no duration of its own, and no count of zero steps', () => {
   const healing = { forUs: 5_700_000, lost: [], faults: ['#1 a', '#2 b', '#3 c', '#4 d'] };
   const lines = reportWith(

@@ -35,7 +35,7 @@ const FIRST_LINES = 5;
 
 /**
  * The violation, the function to look at, the notes, the rule and the drawing, as every command and every test
- * prints them. The function precedes a sentence that would push it out of the first lines.
+ * prints them. The functions precede a sentence that would push one of them out of the first lines.
  */
 export function violationLines(
   violation: Violation,
@@ -59,7 +59,7 @@ export function violationLines(
     ...foldDrawing(drawing, columns - 4).map((line) => `    ${line}`),
   ];
   return [
-    ...(linesAbove + sentence.length < FIRST_LINES
+    ...(linesAbove + sentence.length + lookAt.length <= FIRST_LINES
       ? [...sentence, ...lookAt]
       : [...lookAt, ...sentence]),
     ...noteLines(notes, columns),
