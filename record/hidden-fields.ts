@@ -15,6 +15,11 @@ export type HiddenField = (typeof HIDEABLE_FIELDS)[number];
 
 export const HIDDEN_LOGS = 'The logs are unknown. This is only what the simulator has inferred.';
 
+/** Whether the vote in a view may come from the replies of a lab solution. It then says nothing about a restart. */
+export function infersVote({ adapterTraits }: Pick<Peer, 'adapterTraits'>): boolean {
+  return adapterTraits?.showsOwnVote === false;
+}
+
 export function hiddenFields({
   adapterTraits,
   storage,

@@ -135,7 +135,7 @@ class Auditor {
     const { log } = leader;
     const end = leader.node === node ? Infinity : Math.max(0, ...log.keys());
     const wrong = entriesOf(after).find((it) => it[0] > end || !isSame(log.get(it[0]) ?? it, it));
-    const whose = `n${leader.node}, the leader of term ${term}, had`;
+    const whose = `n${leader.node}, the ${event < leader.since ? 'later ' : ''}leader of term ${term}, had`;
     if (added.length > 0 && wrong !== undefined) {
       const other = wrong[0] > end ? 'none' : 'another';
       return [[deed, `changed its log and then held an ${nameOf(wrong)}, where ${whose} ${other}`]];

@@ -16,7 +16,7 @@ function lookAt(message, texts, last = {}) {
     peer: { messageKinds: [] },
     messages: [],
     events: [],
-    schedule: { config: { peers: 3 } },
+    size: 3,
     violation: { peer: 1, kind: 'local', message, facts: {} },
   };
   const suspects = [{ event, source: message === '' ? { ...stack[0], callers: [] } : undefined }];

@@ -151,6 +151,7 @@ function serverRemarks(steps: Steps, deeds: readonly Deed[]): Remark[] {
   if (!isOutOfTurn(violation) && violation.kind !== 'contract') return [];
   const sender = life.findLast(({ action }) => action === 'apply')?.goroutine;
   const shared = new Set(life.flatMap((it) => (it.goroutine === sender && it.field) || []));
+  const maker = life.find(({ field }) => field)?.goroutine;
   const isOther = (it: Deed): boolean => it.goroutine !== sender && !it.isStart;
   return [
     last('had a second goroutine send on applyCh', (it) => isOther(it) && it.action === 'apply'),
@@ -158,7 +159,7 @@ function serverRemarks(steps: Steps, deeds: readonly Deed[]): Remark[] {
       'wrote a field that its sender on applyCh writes too',
       (it) => isOther(it) && shared.has(it.field!),
     ),
-    last('restarted', (it) => it.isStart && it.event >= 0 && it.field),
+    last('restarted', (it) => it.isStart && it.event >= 0 && it.field && it.goroutine === maker),
     last('changed its log', (it) => it.entries && !it.isStart),
     last(
       'returned to its service',

@@ -11,6 +11,7 @@ import { describeConfiguration } from '../../sim/node/clients.ts';
 import { formatPosition } from '../format/format.ts';
 import type { Recording } from '../recording.ts';
 import { surroundingsAt, type Server } from '../server.ts';
+import { infersVote } from '../hidden-fields.ts';
 import { fieldsIn } from './own-state.ts';
 import { isAboutReplies } from './replies.ts';
 import { namesOf, roleOf, snapshotIndexOf, type Request, type Steps } from './steps.ts';
@@ -206,7 +207,7 @@ function stateOf(steps: Steps, id: PeerId, main: PeerId): Cells {
     server: `n${id}`,
     role: roleOf(view),
     term,
-    vote: votedFor === NONE ? undefined : `n${votedFor}`,
+    vote: votedFor === NONE || infersVote(recording.peer) ? undefined : `n${votedFor}`,
     ...(steps.showsLog ? indices : ownIndices(view)),
     applied: service?.appliedIndex ?? lastApplied,
     timers: timers && ([...new Set(Object.keys(timers).map(timerFamily))].join(', ') || 'none'),
