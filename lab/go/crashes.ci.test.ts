@@ -36,7 +36,7 @@ describeWithGo('a solution in Go', () => {
     ['kill-closes-apply-channel', /send on closed channel.*\(\*Raft\)\.applier/],
     ['kill-waits-for-nobody', /deadlock: Kill does not return/, ONE_CRASH],
     ['start-blocks-after-kill', /deadlock: after Kill, Start does not return/],
-    ['lost-signal', /fallen quiet; \d+ ms later n\d had not applied it/],
+    ['lost-signal', /a last few commands; \d+ ms later n\d had not applied the committed entry/],
   ])('with %s is reported', async (name, report, ...[file = saved(name)]) => {
     expect(await solution(CRASH_MISTAKES[name].changes)('replay', file)).toEqual({
       code: 1,

@@ -338,10 +338,19 @@ function plain(command: LabCommand): number[] {
   return typeof command === 'number' ? [0, ...int(command)] : [0, ...text(command)];
 }
 
-function inInterface(command: LabCommand | null): number[] {
+/** Each snapshot repeats the commands of the one before, and runs repeat each other's. */
+const encoded = new Map<LabCommand, readonly number[]>();
+const MAX_ENCODED = 50_000;
+
+function inInterface(command: LabCommand | null): readonly number[] {
   if (command === null) return [0];
+  let bytes = encoded.get(command);
+  if (bytes !== undefined) return bytes;
   const [name, id] = typeof command === 'number' ? ['int', INT] : ['string', STRING];
-  return [...text(name), ...int(id), ...sized(plain(command))];
+  bytes = [...text(name), ...int(id), ...sized(plain(command))];
+  if (encoded.size === MAX_ENCODED) encoded.clear();
+  encoded.set(command, bytes);
+  return bytes;
 }
 
 function message(value: number): number[] {
@@ -367,8 +376,14 @@ function valuesIn(data: Uint8Array): readonly unknown[] {
 export const GOB_SNAPSHOTS: SnapshotFormat = {
   encode(index, commands) {
     if (commands === undefined) return Uint8Array.from(message(index));
-    const list = [...int(LIST), 0, ...uint(commands.length)].concat(commands.flatMap(inInterface));
-    return Uint8Array.from(message(index).concat(LIST_DESCRIPTION, sized(list)));
+    const items = commands.map(inInterface);
+    const start = [...int(LIST), 0, ...uint(commands.length)];
+    const size = items.reduce((sum, { length }) => sum + length, start.length);
+    const head = message(index).concat(LIST_DESCRIPTION, uint(size), start);
+    const data = new Uint8Array(head.length + size - start.length);
+    let at = 0;
+    for (const bytes of [head, ...items]) for (const byte of bytes) data[at++] = byte;
+    return data;
   },
   decode(data) {
     const [index, commands = []] = valuesIn(data);
