@@ -90,8 +90,8 @@ function returnEdits(node: GoNode, { isApplication, marksResults }: TraceOptions
   const result = childOf(node.parent?.parent?.parent, 'result');
   const isAccessor =
     result !== undefined && result.text !== 'bool' && node.parent!.from === node.from;
-  // A function that returns a function usually only takes a lock.
-  if (result?.type === 'function_type') return [];
+  // These results belong to helpers that lock or print, and decide nothing.
+  if (/^func\b|^string$|\berror\)$/.test(result?.text ?? '')) return [];
   const buildsValue = /^return\s+&?\w+\{/.test(node.text);
   return marksResults === true && (buildsValue || !isAccessor)
     ? [insert(node.from, guarded('Yields()'))]

@@ -4,12 +4,20 @@ import { withActs } from './leads.ts';
 const stackOf = (names) =>
   names.split('<').map((name) => ({ file: 'raft.go', line: 1, function: name }));
 
-/** Each act of n1 reads `goroutine event function<caller`, and a `=` marks a result. The check fails at the last. */
-function lookAt(message, texts, last = {}) {
+/** Each act of n1 reads `goroutine event function<caller`, with `=` for a result and `>` for a call. The last one fails. */
+function lookAt(message, texts, last = {}, code = '') {
   const deeds = texts.map((text) => {
     const [goroutine, event, names, mark] = text.split(' ');
     const isResult = mark === '=' || undefined;
-    return { node: 1, goroutine, event: +event, action: 'send', stack: stackOf(names), isResult };
+    return {
+      node: 1,
+      goroutine,
+      event: +event,
+      action: 'send',
+      to: mark === '>' ? 2 : undefined,
+      stack: stackOf(names),
+      isResult,
+    };
   });
   const { event, stack } = Object.assign(deeds.at(-1), last);
   const recording = {
@@ -17,7 +25,8 @@ function lookAt(message, texts, last = {}) {
     messages: [],
     events: [],
     size: 3,
-    violation: { peer: 1, kind: 'local', message, facts: {} },
+    violationAt: event,
+    violation: { code, peer: 1, kind: 'local', message, facts: {} },
   };
   const suspects = [{ event, source: message === '' ? { ...stack[0], callers: [] } : undefined }];
   const conflict = withActs(recording, { suspects }, { deeds, quote: () => undefined });
@@ -43,4 +52,9 @@ test('a deadlock leads to the last goroutine that acted, and then to one that wa
   const message = 'deadlock; 2 goroutines in sync.Mutex.Lock at raft.go:9 in tick';
   const acts = ['1 1 campaign<tick', '2 2 deliver<applier', '3 3 (*Raft).killed<ticker ='];
   expect(lookAt(message, acts)).toEqual(['deliver', 'applier', 'tick']);
+});
+
+test('a silence that ends as it is noticed leads to the call before it', () => {
+  const acts = ['1 1 ask<stand >', '2 2 stand<tick'];
+  expect(lookAt('', acts, { field: 'term' }, 'stayed-silent')).toEqual(['ask', 'stand', 'tick']);
 });

@@ -106,11 +106,14 @@ function isFirstIn(line: SourceLocation, at: number, all: Lines): boolean {
 }
 
 /** While a goroutine keeps the lock no other gets far, so it is usually the last one that has acted. */
-function holderRemark({ violation }: Recording, deeds: readonly Deed[]): Remark[] {
-  const { message, peer, facts } = violation!;
+function holderRemark({ violation, violationAt }: Recording, deeds: readonly Deed[]): Remark[] {
+  const { code, message, peer, facts } = violation!;
+  const own = deeds.filter(({ node }) => node === peer);
+  // A silence is noticed in the step that ends it if a call has kept the lock until then.
+  if (code === 'stayed-silent' && own.some((it) => it.event === violationAt && it.field))
+    return [[own.findLast((it) => it.event < violationAt && it.to && !it.text), 'made a call']];
   if (facts['during'] === 'crash' || !/goroutines? in \S*Mutex/.test(message)) return [];
-  const deed = deeds.findLast((it) => it.node === peer && !isTrivial(deeds, it));
-  return [[deed, 'acted, and later waited for a lock']];
+  return [[own.findLast((it) => !isTrivial(deeds, it)), 'acted, and later waited for a lock']];
 }
 
 /** The lines of the goroutines that most likely hold up the others. Only the words of a report have them. */
