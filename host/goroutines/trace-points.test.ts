@@ -59,15 +59,16 @@ test('unfinished code is accepted', () => {
     expect(() => traceEdits(nodes, { isApplication: true })).not.toThrow();
 });
 
-test("results are marked, except those of an accessor and of a lock's helper", () => {
+test('results are marked, except those of accessors and of helpers that lock or print', () => {
   const source = `package p
     func term() int { return rf.term }
     func isFit() bool { return a > b }
     func backUp() int { if a { return 1 }; return 2 }
     func request() *Args { return &Args{rf.term} }
-    func guard() func() { rf.mu.Lock(); return rf.mu.Unlock }`;
+    func guard() func() { rf.mu.Lock(); return rf.mu.Unlock }
+    func name() string { a(); return "" }; func say() (n int, err error) { a(); return 0, nil }`;
   const edited = applyEdits(source, traceEdits(parseGo([source])[0], { marksResults: true }));
   expect(edited.split('\n').map((line) => line.split('Yields()').length - 1)).toEqual([
-    0, 0, 1, 2, 1, 0,
+    0, 0, 1, 2, 1, 0, 0,
   ]);
 });

@@ -138,7 +138,7 @@ test.each([
   [
     1,
     { lastApplied: 2 },
-    ['count decided=2'],
+    ['count<credit decided=2'],
     'count: set decided from 1 to 2, although only n1 had held entry 2 of term 1',
   ],
   [
@@ -166,7 +166,7 @@ test('a leader of a later term is watched for what it keeps, and for what it com
   const run = replicated()
     .step(2, { log: { lastIndex: 2 } }, 'append log=1a,1b')
     .elect(2, 2)
-    .step(1, { lastApplied: 2 }, 'count decided=2');
+    .step(1, { lastApplied: 2 }, 'count<credit decided=2');
   expect(run.remarks).toEqual([
     'lead: began to lead with seen[1] still at 1',
     'count: set decided from 1 to 2 as leader of term 2, although that entry is of term 1',
@@ -198,7 +198,7 @@ test('a wrong record of a follower precedes the commit that relies on it', () =>
     1,
     { lastApplied: 2 },
     'credit seen[1]=2',
-    'count decided=2',
+    'count<credit decided=2',
   );
   expect(remarks.map((it) => it.split(':')[0])).toEqual(['credit', 'count']);
 });
