@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { BLIND_MISTAKES } from './blind-mistakes.ts';
 import { CRASH_MISTAKES } from './crash-mistakes.ts';
 import { MISTAKES, SOLUTION, TESTED_MISTAKES, type Change } from './solution.ts';
+import { WRAPPER_MISTAKES } from './wrapper-mistakes.ts';
 
 export interface Mistake {
   /** The part of the lab whose tests are the most likely to notice it. */
@@ -303,5 +304,9 @@ export const MISTAKE_TABLES: Readonly<Record<string, MistakeTable>> = {
   blind: {
     file: fileURLToPath(new URL('replicators/raft.go', import.meta.url)),
     mistakes: BLIND_MISTAKES,
+  },
+  wrappers: {
+    file: fileURLToPath(new URL('wrappers/raft.go', import.meta.url)),
+    mistakes: WRAPPER_MISTAKES,
   },
 };
