@@ -1,6 +1,7 @@
 /** The rules for lab solutions, each on a guest that follows a script. */
 import { describe, expect, test } from '@jest/globals';
 import { JSON_SNAPSHOTS } from '../harness/services.ts';
+import { electionTimer } from './rules.ts';
 import { BridgedServer } from './server.ts';
 
 const TICK_MS = 20;
@@ -211,6 +212,11 @@ describe('Election Timer', () => {
     }, options);
     server.wait(ms);
     expect(server.code()).toBe(code);
+  });
+
+  test('the term is given as a result of GetState, which may have been blocked since', () => {
+    const { words } = electionTimer.breaches['stayed-silent'];
+    expect(words({ server: 2, term: 1 })).toMatch(/ GetState last returned term 1\.$/);
   });
 
   test('any message begins the time again', () => {

@@ -97,7 +97,7 @@ export const electionTimer = {
   breaches: {
     'stayed-silent': breach<{ server?: PeerId; term: number }>({
       words: ({ server, term }) =>
-        `n${server} has heard nothing for ${MAX_SILENCE_US / 1_000_000} s, and has called nobody in that time. Its term is now ${term}.`,
+        `n${server} has heard nothing for ${MAX_SILENCE_US / 1_000_000} s, and has called nobody in that time. GetState last returned term ${term}.`,
     }),
   },
   afterEachStep: ({ config }, { after }) =>

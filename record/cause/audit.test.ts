@@ -217,3 +217,11 @@ test('a log and a snapshot that were not saved together are traced to their save
   const erased = replicated().step(2, { storedSnapshot: 1 }).step(2, {}, 'persist save=0');
   expect(erased.remarks).toEqual(['persist: saved an empty snapshot in place of the one up to 1']);
 });
+
+test('a vote that no view shows is not taken for the commit index because both are 0', () => {
+  const run = new Run()
+    .step(1, { term: 1 }, 'stand epoch=1', 'stand choice=0')
+    .step(3, { term: 1 }, 'enter epoch=1', 'grant choice=0')
+    .step(2, { term: 1 }, 'stand epoch=1', 'stand choice=1');
+  expect(run.remarks).toEqual([]);
+});

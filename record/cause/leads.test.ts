@@ -58,3 +58,17 @@ test('a silence that ends as it is noticed leads to the call before it', () => {
   const acts = ['1 1 ask<stand >', '2 2 stand<tick'];
   expect(lookAt('', acts, { field: 'term' }, 'stayed-silent')).toEqual(['ask', 'stand', 'tick']);
 });
+
+test('a cause about the role is shown at a write of its step, and not at a call', () => {
+  const act = (name, rest) => ({ node: 1, event: 6, stack: stackOf(name), ...rest });
+  const call = act('beat', { goroutine: '2', action: 'send', to: 2 });
+  const write = act('lead<count', { goroutine: '1', action: 'handle', field: 'standing' });
+  const quote = ({ stack: [line, ...callers], action }) => ({ ...line, action, callers });
+  const misstep = { event: 6, node: 1, kind: 'led-without-majority', source: quote(call) };
+  const violation = { peer: 1, kind: 'local', message: '', facts: {} };
+  const recording = { peer: { messageKinds: [] }, messages: [], events: [], size: 3, violation };
+  const lineWith = (deeds) =>
+    withActs(recording, { misstep, suspects: [misstep] }, { deeds, quote }).misstep.source;
+  expect(lineWith([write, call]).function).toBe('lead');
+  expect(lineWith([call])).toBeUndefined();
+});

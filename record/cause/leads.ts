@@ -6,6 +6,8 @@ import { audit, type Remark } from './audit.ts';
 import type { Conflict } from './conflict-type.ts';
 import { MAX_SUSPECTS } from './conflict.ts';
 import { isOutOfTurn } from './data-flow.ts';
+import type { Misstep } from './deviations.ts';
+import { actionsOfKind } from './kinds.ts';
 import type { Side } from './references.ts';
 import { peerOf, variablesOf } from './sections.ts';
 import { sentenceOf } from './sentence.ts';
@@ -21,8 +23,9 @@ const MAX_CALLERS = 3;
 const MAX_FUNCTIONS = 4;
 
 /** Adds to `conflict`, which has the line at which the check failed, the acts that may have led there. */
-export function withActs(recording: Recording, conflict: Conflict, acts: LocatedActs): Conflict {
+export function withActs(recording: Recording, located: Conflict, acts: LocatedActs): Conflict {
   const { deeds, quote } = acts;
+  const conflict = withCauseAtWrite(located, acts);
   const steps = new Steps(recording);
   const found = distinct(audit(steps, deeds));
   const holder = distinct(holderRemark(recording, deeds));
@@ -59,6 +62,22 @@ export function withActs(recording: Recording, conflict: Conflict, acts: Located
     suspects: [...found.map(sideOf), ...shown, ...others.map(sideOf)].slice(0, MAX_SUSPECTS),
     lookAt: rank([first, ...waits, ...gap, ...later, ...noticed, ...last]),
   };
+}
+
+/**
+ * A cause that concerns a field with an unusual name has the line of a mere call or save in its step. This gives it
+ * the first write of that step instead, or no line.
+ */
+function withCauseAtWrite(conflict: Conflict, { deeds, quote }: LocatedActs): Conflict {
+  const { source, ...cause } = conflict.misstep ?? {};
+  const action = source?.action;
+  if (action !== 'send' && action !== 'write') return conflict;
+  const { event, node, kind } = conflict.misstep!;
+  if (kind === undefined || actionsOfKind(kind)?.includes(action) !== false) return conflict;
+  const write = deeds.find((it) => it.event === event && it.node === node && it.field);
+  const line = write && { source: quote({ ...write, action: 'write' }) };
+  const misstep = { ...(cause as Misstep), ...line };
+  return { ...conflict, misstep, suspects: [misstep] };
 }
 
 /** Keeps the first remark on each function. */
@@ -113,7 +132,8 @@ function holderRemark({ violation, violationAt }: Recording, deeds: readonly Dee
   if (code === 'stayed-silent' && own.some((it) => it.event === violationAt && it.field))
     return [[own.findLast((it) => it.event < violationAt && it.to && !it.text), 'made a call']];
   if (facts['during'] === 'crash' || !/goroutines? in \S*Mutex/.test(message)) return [];
-  return [[own.findLast((it) => !isTrivial(deeds, it)), 'acted, and later waited for a lock']];
+  const words = 'acted here, and in the end some of its goroutines waited for a lock';
+  return [[own.findLast((it) => !isTrivial(deeds, it)), words]];
 }
 
 /** The lines of the goroutines that most likely hold up the others. Only the words of a report have them. */

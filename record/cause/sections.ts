@@ -87,13 +87,14 @@ export function variablesOf(steps: Steps, deeds: readonly Deed[]): Variables {
     (it) =>
       it.value !== undefined && steps.at(it.event) && !senders.has(`${it.node} ${it.goroutine}`),
   );
-  const find = (name: RegExp, isList: boolean, expected: Expectation): string => {
+  // A right value below `least` is no evidence, because other fields have it too.
+  const find = (name: RegExp, isList: boolean, expected: Expectation, least = -1): string => {
     const scores = new Map([['', 0]]);
     for (const deed of left.filter((it) => it.field?.includes('[') === isList)) {
       const family = familyOf(deed);
       const score = scores.get(family) ?? (name.test(family) ? deeds.length : 0);
       const isRight = deed.value === expected(steps.at(deed.event)!.after, deed);
-      scores.set(family, score + (isRight ? 2 : -1));
+      scores.set(family, score + (isRight ? (deed.value < least ? 0 : 2) : -1));
     }
     const [best] = [...scores].reduce((a, b) => (b[1] > a[1] ? b : a));
     left = left.filter((it) => familyOf(it) !== best);
@@ -103,7 +104,7 @@ export function variablesOf(steps: Steps, deeds: readonly Deed[]): Variables {
   return {
     term: find(/\b(?:cur\w*)?term$/i, false, ({ term }) => term),
     vote: find(/vote?d?_?for$/i, false, ({ votedFor }) => votedFor - 1),
-    commit: find(/commit[^.]*$/i, false, ({ lastApplied }) => lastApplied),
+    commit: find(/commit[^.]*$/i, false, ({ lastApplied }) => lastApplied, 1),
     next: find(/next/i, true, ({ log }) => log.lastIndex + 1),
     match: find(/match/i, true, (_, deed) => viewOfPeer(deed).log.lastIndex),
   };

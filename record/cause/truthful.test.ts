@@ -49,6 +49,16 @@ test('a majority is not counted from votes that the adapter cannot read', () => 
   expect(kinds({ ...halfQuorum, adapterTraits: { hidden: { votes: 'unreadable' } } })).toEqual([]);
 });
 
+test('a leader that keeps its office in a later term is not said to have voted for itself', () => {
+  const decisions = [timeout(1), deliver('RequestVote', 1, 2), deliver('RequestVoteReply', 2, 1)];
+  const steps = new Steps(new Recording(raft, decided(decisions)));
+  const { after, ...step } = steps.all.findLast((it) => it.after.role === 'leader');
+  const adopting = { ...step, before: after, after: { ...after, term: 2, votedFor: 0 } };
+  expect(findDeviation(steps, adopting).text).toBe(
+    'n1 went on leading in term 2, in which it had not received the votes of a majority of n1 n2 n3',
+  );
+});
+
 test('a leader is not blamed for trusting a reply whose claims are unknown', () => {
   // n2 acknowledges entries, and then restarts without them.
   const causeWith = (claimsOfReply) => {
