@@ -69,7 +69,7 @@ test.each([
   ['unrelated', 'lab', null],
   ['course/src', 'lab 3A', '--peer raft1'],
   ['course', 'fuzz --scenario lab-3', '--peer src/raft1'],
-  ['course', 'mcp', '--peer src/raft1'],
+  ['course', 'mcp 7', '--peer src/raft1'],
   ['course/src/labrpc', 'fuzz', '--peer ../raft1'],
   ['course/src/main', 'step 7', '--peer ../raft1'],
   ['course/src/raft1/failures', 'bisect a.json', '--peer ..'],

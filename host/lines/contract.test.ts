@@ -95,6 +95,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       'stop.exit': null,
       'log.incident': null,
       'log.isStubGap': null,
+      'log.isOfService': null,
       'log.snapshotError': null,
       'readReady.isPending': null,
       // Only a hosted class runs its own store.
@@ -135,6 +136,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       unread: null,
       comparedIndices: null,
       courseTiming: null,
+      pauseVariant: null,
     },
   ],
   ['StepResult', objectsOf('StepResult'), listFields($defs.reply), { state: null }],
@@ -152,6 +154,7 @@ const TYPES: readonly (readonly [string, Json[][], string[], Record<string, stri
       lag: null,
       applies: null,
       storedSnapshot: null,
+      clockUs: null,
     },
   ],
   [

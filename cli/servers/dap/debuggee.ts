@@ -13,7 +13,7 @@ import { QuietStepper } from '../../commands/step/io.ts';
 import { openNewestFailure } from '../../options/newest-failure.ts';
 import { NamedRun, openNamedRun } from '../../options/open-run.ts';
 import { usage } from '../../options/parse.ts';
-import { loadSetup } from '../../options/setup.ts';
+import { loadSetupOfRun } from '../../options/setup.ts';
 import type { Call, TracedLine } from '../../../project/source/trace.ts';
 import type { Conventions } from './conventions.ts';
 
@@ -139,8 +139,7 @@ export async function launch(
       : `--${name}=${toPath(value)}${/^file:[^#]*(#.*)/.exec(value)?.[1] ?? ''}`,
   );
   const args = ['dap', ...process.argv.slice(3), ...options];
-  const scenario = named.scenario === undefined ? [] : ['--scenario', named.scenario];
-  await loadSetup([...args, ...scenario, String(named.run ?? '')]);
+  await loadSetupOfRun(args, named);
   const notes: string[] = [];
   const run =
     named.run ?? (await openNewestFailure({ err: (line) => void notes.push(line) }, args));

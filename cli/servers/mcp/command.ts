@@ -4,7 +4,7 @@ import { fillHelp } from '../../output/help.ts';
 
 const HELP = fillHelp(`
 An agent starts this command and talks to it on stdin and stdout. Its tools open and inspect runs. They write no files,
-and load only the code that --peer and the configuration file name. See docs/debugging.md.`);
+and load only the code that replay would load. See docs/debugging.md.`);
 
 /** Adds the command to `program`. */
 export function addMcpCommand(program: Command): void {

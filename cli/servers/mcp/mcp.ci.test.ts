@@ -160,6 +160,7 @@ test('no tool writes a file or loads code', async () => {
   await call('open', { run: 2, scenario: 'canary' });
   await expect(call('what_if', { command: ' save x.json' })).rejects.toThrow("found 'save'");
   await expect(call('open', { run: 2, peer: 'x.ts' })).rejects.toThrow('peer');
+  await expect(call('open', { run: '--peer=x.ts' })).rejects.toThrow('cannot read a schedule file');
 });
 
 test('a long answer is truncated, with a note', () => {

@@ -7,7 +7,7 @@ import { factsOf, vocabularyOf } from '../../../debugger/event-facts.ts';
 import { Session } from '../../../debugger/session.ts';
 import { BRANCHING } from '../../../debugger/stepper/branching.ts';
 import { rejectArgument } from '../../../debugger/stepper/command.ts';
-import { loadSetup } from '../../options/setup.ts';
+import { loadSetupOfRun } from '../../options/setup.ts';
 import { conflictOf, withLocalRules } from '../../../record/cause/conflict.ts';
 import {
   parsePredicate,
@@ -74,13 +74,12 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     input: NamedRun.strict(),
     async run(state, args) {
       const files = state.changedFiles();
-      if (files.length > 0) {
-        // If the new code does not load, the old run must not pass for it, and the next call tries again.
-        [state.stepper, state.changedFiles] = [null, () => files];
-        await loadSetup(process.argv.slice(2));
-        state.changedFiles = watchLoadedCode();
-      }
-      const opened = await openNamedRun('open', NamedRun.parse(args));
+      const named = NamedRun.parse(args);
+      // If the new code does not load, the old run must not pass for it, and the next call tries again.
+      if (files.length > 0) [state.stepper, state.changedFiles] = [null, () => files];
+      await loadSetupOfRun(process.argv.slice(2), named);
+      state.changedFiles = watchLoadedCode();
+      const opened = await openNamedRun('open', named);
       const { recording } = opened;
       const stepper = new QuietStepper(new Session(recording.peer, recording.schedule, recording));
       state.stepper = stepper;
