@@ -212,6 +212,10 @@ export class GuestRaft implements LabRaft {
         break;
       case 'warning':
         world.warn(output.text);
+        break;
+      case 'killed':
+        // Only `fuzz` waits for `Kill` to return.
+        break;
     }
   }
 
