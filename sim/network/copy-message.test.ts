@@ -52,6 +52,18 @@ test("instances and a service's state are shared", () => {
     expect(copyMessage({ value }).value).toBe(value);
 });
 
+test('a cycle and a list with holes keep their shape', () => {
+  const ring = { items: [] };
+  ring.items.push(ring, ring);
+  const copy = copyMessage(ring);
+  expect([copy === ring, copy.items[1] === copy]).toEqual([false, true]);
+  for (const list of [
+    Object.assign([1], { length: 2 }),
+    Object.assign([], { length: 1, extra: 2 }),
+  ])
+    expect(copyMessage({ list })).toStrictEqual({ list });
+});
+
 test('a long linked list is copied', () => {
   let list = null;
   for (let i = 0; i < 20_000; i++) list = { next: list };
