@@ -40,6 +40,17 @@ test('a duplicate is marked, and a crash between writes is not', () => {
   ]);
 });
 
+test('the events that have overtaken a failing write are never routine', () => {
+  const step = (config, state, input) => {
+    if (input.type === 'persisted' && config.id === 2) throw new Error('too late');
+    return raft.step(config, state, input);
+  };
+  const decisions = [timeout(1), persist(1), deliver('RequestVote', 1, 2), timeout(2), persist(2)];
+  const { brief } = buildCounterexample({ ...raft, step }, decided(decisions, 1));
+  const listed = brief.events.filter(({ routine }) => routine === undefined);
+  expect(listed.map(({ event }) => event)).toEqual([2, 3, 4]);
+});
+
 test('the last thirty printed lines are kept, and at most ten of one event', () => {
   const step = (config, state, input) => {
     for (let line = 1; input.type === 'timer' && line <= 12; line++) console.log(line);
