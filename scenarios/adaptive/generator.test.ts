@@ -18,7 +18,9 @@ import { adaptive, currentName } from '../adaptive.ts';
 import { defaultSize, peersOf } from '../recipes/sizes.ts';
 import { resolvePeer } from '../resolve-subject.ts';
 import { withClients } from '../subject.ts';
-import { drawAdaptive } from './generator.ts';
+import { drawAdaptive, drawKind, kindOf } from './generator.ts';
+import { KINDS } from './kinds.ts';
+import { MAX_WEIGHT, MIX } from './mix.ts';
 
 const seeds = (count) => Array.from({ length: count }, (_, i) => ({ high: 0, low: i + 1 }));
 
@@ -29,6 +31,12 @@ function drawn(peer: Peer, seed: number, servers?: number): Schedule {
 function firstRuns(peer: Peer, count: number): Schedule[] {
   const subject = subjectOf('test', peer, {});
   return seeds(count).map((seed) => generateSchedule(subject, seed, {}));
+}
+
+function runsOfKind(kind, peer, count, servers = 5) {
+  return seeds(count)
+    .filter((seed) => KINDS[kind].suits(peer, seed, servers))
+    .map((seed) => ({ scenario: 'test', seed, ...drawKind(kind, peer, seed, servers) }));
 }
 
 const directionOf = ({ walk }) => walk?.walker.direction;
@@ -60,6 +68,18 @@ test('most clusters have three servers, and a given range limits the choice', ()
   expect(defaultSize({}, { high: 0, low: 1 })).toBe(5);
 });
 
+test('each suitable kind gets its share of the weights, and no other kind gets any', () => {
+  expect(Math.max(...Object.values(MIX).flat())).toBeLessThanOrEqual(MAX_WEIGHT);
+  const kinds = seeds(4_000).map((seed) => kindOf(raft, seed, 2));
+  const suitable = ['traffic', 'macros', 'portfolio', 'chaos'];
+  expect(new Set(kinds)).toEqual(new Set(suitable));
+  const total = suitable.reduce((sum, kind) => sum + MIX[kind][0], 0);
+  for (const kind of suitable) {
+    const share = kinds.filter((each) => each === kind).length / kinds.length;
+    expect(Math.abs(share - MIX[kind][0] / total)).toBeLessThan(0.025);
+  }
+});
+
 test('a peer that needs a clock gets only timed runs', () => {
   expect(seeds(50).filter((seed) => drawAdaptive(guardedRaft, seed, 3).walk)).toEqual([]);
 });
@@ -85,16 +105,20 @@ test('a class with files gets many timed runs that crash a server in its writes'
   expect(crashing({ ...raft, adapterTraits: { files: {} } }).length).toBeGreaterThan(12);
 });
 
-const KINDS = [
+const SPECIAL_RUNS = [
   ['an absence', (each) => directionOf(each)?.scripts[0] === 'absence'],
   ['a partial heal', ({ config }) => config.recovery === 'partial'],
   ['a comeback', (each) => directionOf(each)?.scripts[0] === 'comeback'],
   ['overtaken writes', (each) => directionOf(each)?.scripts[0] === 'overtaking'],
+  ...['late snapshot', 'leaderless write', 'lone candidate', 'returning reader'].map((script) => [
+    `a ${script}`,
+    (each) => directionOf(each)?.scripts[0] === script,
+  ]),
   ['a long log', (each) => directionOf(each)?.commands < 100],
   ['an idle recovery', ({ config }) => config.idle === 'compacted'],
 ] as const;
 
-ciTest.each(leading(KINDS, 1))(
+ciTest.each(leading(SPECIAL_RUNS, 1))(
   'a run with %s continues identically from every checkpoint',
   (_name, fits) => {
     const peer = withClients(modernRaft);
@@ -160,8 +184,6 @@ ciTest('a leader that sends its backlog with every command sends a linear number
   expect(items).toBeLessThan(1_500_000);
 });
 
-const isScripted = (schedule): boolean => directionOf(schedule)?.returnsEntries === true;
-
 /** The kinds of entry that a server created as leader, lost, and stored again, in a run that must pass. */
 function returnedIn(peer: Peer, schedule: Schedule): string[] {
   const created = new Map<
@@ -192,7 +214,7 @@ test.each([
   [['command', 'config'], modernRaft],
 ] as const)('entries of the kinds %j return to the leader that lost them', (wanted, given) => {
   const peer = withClients(given);
-  const runs = firstRuns(peer, sized({ check: 300, nightly: 30_000 })).filter(isScripted);
+  const runs = runsOfKind('returning entries', peer, sized({ check: 30, nightly: 1_000 }));
   const kinds = runs.map((schedule) => returnedIn(peer, schedule));
   expect(kinds.filter(({ length }) => length > 0).length).toBeGreaterThan(runs.length / 2);
   expect(kinds.flat()).toEqual(expect.arrayContaining([...wanted]));
@@ -200,7 +222,7 @@ test.each([
 
 ciTest('commands return to a leader that is a class', async () => {
   const peer = resolvePeer(await hostEdited(temporaryFolder(), ASYNC_CLASS), 'test');
-  const runs = firstRuns(peer, 300).filter(isScripted);
+  const runs = runsOfKind('returning entries', peer, 8);
   expect(runs.filter((each) => returnedIn(peer, each).length > 0).length).toBeGreaterThan(
     runs.length / 2,
   );

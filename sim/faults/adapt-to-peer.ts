@@ -92,10 +92,11 @@ function drawMidChange(seed: Seed): AdversaryConfig[] {
 }
 
 function adaptConfig(
-  { inputs = [], options, design, minVoters = 1, adapterTraits }: PeerCapabilities,
+  peer: PeerCapabilities,
   seed: Seed,
   config: SimulationConfig,
 ): SimulationConfig {
+  const { options, design, minVoters = 1, adapterTraits } = peer;
   const leavePpm = new Sequence(seed, 'leaving clients').pick([undefined, undefined, 300_000]);
   const clients = { ...config.clients, leavePpm };
   const tuned = {
@@ -107,18 +108,29 @@ function adaptConfig(
   const hasTooFew = (config.bootstrap?.voters.length ?? minVoters) < minVoters;
   if (adapterTraits?.initialMembers === 'everyone' || hasTooFew)
     return { ...tuned, bootstrap: undefined };
-  if (!inputs.includes('reconfigure') || config.bootstrap !== undefined) return tuned;
-  const bootstrap = drawBootstrap(seed, config.peers);
-  if (bootstrap === null || bootstrap.voters.length < minVoters) return tuned;
-  const learners = adapterTraits?.initialMembers === 'voters' ? [] : bootstrap.learners;
-  const smaller = { ...tuned, bootstrap: { ...bootstrap, learners } };
-  return lostProblem(smaller) === null ? smaller : withLost(smaller, []);
+  if (!mayBeginSmall(peer) || config.bootstrap !== undefined) return tuned;
+  const draw = new Sequence(seed, 'bootstrap');
+  return draw.chance(333_333) ? withMembersOf(peer, tuned, drawMembers(draw, config.peers)) : tuned;
 }
 
-/** In a third of the runs, this draws an initial membership. Null means that all servers vote. */
-function drawBootstrap(seed: Seed, peers: number): Bootstrap | null {
-  const draw = new Sequence(seed, 'bootstrap');
-  return draw.chance(333_333) ? drawMembers(draw, peers) : null;
+/** Whether a cluster of this peer can begin with fewer members than it has servers. */
+export function mayBeginSmall({ inputs = [], adapterTraits }: PeerCapabilities): boolean {
+  return inputs.includes('reconfigure') && adapterTraits?.initialMembers !== 'everyone';
+}
+
+/** Gives a run an initial membership, as far as a peer that {@link mayBeginSmall} supports it. */
+export function withMembersOf(
+  { minVoters = 1, adapterTraits }: PeerCapabilities,
+  config: SimulationConfig,
+  { voters, learners }: Bootstrap,
+): SimulationConfig {
+  if (voters.length < minVoters) return config;
+  const bootstrap = {
+    voters,
+    learners: adapterTraits?.initialMembers === 'voters' ? [] : learners,
+  };
+  const smaller = { ...config, bootstrap };
+  return lostProblem(smaller) === null ? smaller : withLost(smaller, []);
 }
 
 /**

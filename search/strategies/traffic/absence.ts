@@ -12,6 +12,7 @@ import {
   endStalls,
   endWalk,
   filterBy,
+  isolate,
   reconnect,
   releaseLate,
   restart,
@@ -90,10 +91,6 @@ export const secondSnapshot: Step = withLeader(() => [
     return first === 0 ? null : [extendBy(BURST), extendBy(first + BURST)];
   },
 ]);
-
-function isolate(id: PeerId): Step {
-  return ({ actions, moves }) => actions.partition(moves, id, 'alone', false);
-}
 
 /**
  * Gives `leader` commands in bursts. `leave` sends the absent server away again, and `allowance` is what

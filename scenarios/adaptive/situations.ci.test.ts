@@ -1,0 +1,46 @@
+/** Each script builds the situation that it exists for. The default scenario finds those mistakes, and passes their twins. */
+import { expect, test } from '@jest/globals';
+import { run, subjectOf } from '../../api/run.ts';
+import { seedOf } from '../../sim/random/choose.ts';
+import { runToEnd } from '../../sim/run.ts';
+import { firstAlarm } from '../../test/first-alarm.ts';
+import { SITUATIONS } from '../../test/peers/situations.ts';
+import { sized } from '../../test/tier.ts';
+import { nightlyTest } from '../../test/tiered-test.ts';
+import { drawKind } from './generator.ts';
+import { KINDS } from './kinds.ts';
+
+/** The mistake, the kind of run that finds it in a cluster of this size, and the code of its violation. */
+const FINDS = [
+  ['far-behind', 'left behind', 3, 'not-applied'],
+  ['returning-reader', 'returning reader', 3, 'stale'],
+  ['write-in-new-term', 'leaderless write', 5, 'threw'],
+  ['late-snapshot', 'late snapshot', 3, 'rewound'],
+  ['newer-reply-ignored', 'lone candidate', 5, 'not-applied'],
+  ['failed-joiner', 'traffic', 5, 'not-reconfigured'],
+];
+
+test.each(FINDS)(
+  '%s fails in one of a few runs of %s, and its twin does not',
+  (name, kind, size, code) => {
+    const pair = SITUATIONS.find(([faulty]) => faulty.name === name);
+    const [faulty, twin] = pair.map((peer) => subjectOf('test', peer, {}).peer);
+    const codeOf = (peer, seed) =>
+      runToEnd(peer, { scenario: 'test', seed, ...drawKind(kind, peer, seed, size) }).violation
+        ?.code;
+    const seeds = Array.from({ length: 20 }, (_, i) => seedOf(i + 1)).filter((seed) =>
+      KINDS[kind].suits(faulty, seed, size),
+    );
+    const failing = seeds.find((seed) => codeOf(faulty, seed) === code);
+    expect(failing).toBeDefined();
+    expect(codeOf(twin, failing)).toBeUndefined();
+  },
+);
+
+nightlyTest.each(SITUATIONS.map((pair) => [pair[0].name, ...pair]))(
+  '%s fails within 600 seeds, and its twin passes',
+  (_, faulty, twin) => {
+    expect(run(faulty, { seed: firstAlarm(faulty, 600).seed }).verdict).toBe('violation');
+    expect(firstAlarm(twin, sized({ check: 1, nightly: 600 }))).toBeNull();
+  },
+);
