@@ -18,9 +18,18 @@ export function measured(path: string): Promise<any> {
   return import(pathToFileURL(resolve(path)).href);
 }
 
+export const familyOf = (name: string): string => name.split(':')[0]!;
+
+const digestOf = (name: string): Buffer => createHash('sha1').update(name).digest();
+
+/** Each bug has seeds of its own, so that the luck of one says nothing about another's. They begin after a multiple of 4,000, as a campaign's do. */
+export function firstSeedOf(name: string): number {
+  return 1 + 4_000 * digestOf(name).readUInt16BE(4);
+}
+
 /** A third of the bugs is never used to fit the weights. The scripts were written for the family `situation`. */
 export function isSetAside(name: string): boolean {
-  const isThird = createHash('sha1').update(name).digest().readUInt32BE() % 3 === 0;
+  const isThird = digestOf(name).readUInt32BE() % 3 === 0;
   return isThird && !name.startsWith('situation:');
 }
 
@@ -78,10 +87,6 @@ export async function knownBugs(): Promise<readonly Bug[]> {
   const { 'a program': _, ...FAULTY } = (await measured('test/rejoin/peers.ts')).FAULTY;
   const { MUTANTS } = await measured('bench/minimal/mutants.ts');
   return [
-    ...ofPeers(
-      'situation',
-      SITUATIONS.map(([faulty]) => faulty),
-    ),
     ...(await ofList('public', batches.map((each) => `bench/public-bugs/${each}`).join())),
     ...(await ofList('planted', 'catalogue')),
     ...ofPeers(
@@ -100,5 +105,10 @@ export async function knownBugs(): Promise<readonly Bug[]> {
       name: `class:${mutant.id}`,
       load: () => editedClass([], ['tools/mutants/class/adapter.ts', written(mutant)]),
     })),
+    // These come last, because their states would slow the built-in Raft down in only one of two checkouts.
+    ...ofPeers(
+      'situation',
+      SITUATIONS.map(([faulty]) => faulty),
+    ),
   ];
 }

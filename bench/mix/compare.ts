@@ -1,6 +1,6 @@
 /** Compares what the default scenarios of two checkouts have found. */
-import { isSetAside } from './bugs.ts';
-import { familyOf, sum } from './fit.ts';
+import { familyOf, isSetAside } from './bugs.ts';
+import { sum } from './fit.ts';
 import type { Journal } from './journal.ts';
 import type { Tally } from './worker.ts';
 

@@ -1,7 +1,6 @@
 /** Chooses the weights of the mix that are expected to find the most bugs. */
 import { LARGE, MIX, SIZE_WEIGHTS, type KindName } from '../../scenarios/adaptive/mix.ts';
 import type { Journal } from './journal.ts';
-import type { Tally } from './worker.ts';
 
 /** A bug should be found within ten CPU seconds, also in a Raft that is ten or a hundred times as slow as the measured one. */
 const BUDGETS = [10, 1, 0.1];
@@ -34,26 +33,28 @@ interface Cell {
 export type Estimate = readonly (readonly Cell[])[];
 
 export const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
-export const familyOf = (bug: string): string => bug.split(':')[0]!;
-const isClass = (bug: string): boolean => familyOf(bug) === 'class';
 const isFitted = ({ name }: Cell): boolean => FITTED_CELLS.includes(name);
 
-/** A bug without a find says nothing. Few runs of one bug say little about a cell's cost, so those of similar peers are pooled. */
+/** A bug without a find says nothing. Few runs say little about a cell's cost, so each bug only scales that of all. */
 export function estimatesOf(journal: Journal, smoothing = SMOOTHING): Estimate[] {
-  const costOf = (like: string, cell: string): number => {
-    const all = [...journal].flatMap(([bug, tallies]): Tally | [] =>
-      isClass(bug) === isClass(like) ? (tallies?.[cell] ?? []) : [],
-    );
+  const recorded = [...journal.values()].filter((tallies) => tallies !== null);
+  const costOf = (cell: string): number => {
+    const all = recorded.flatMap((tallies) => tallies[cell] ?? []);
     return sum(all.map(({ seconds }) => seconds)) / sum(all.map(({ runs }) => runs));
   };
-  return [...journal].flatMap(([bug, tallies]) => {
-    const measured = Object.entries(tallies ?? {}).filter(([, { runs }]) => runs > 0);
+  return recorded.flatMap((tallies) => {
+    const measured = Object.entries(tallies)
+      .filter(([, { runs }]) => runs > 0)
+      .toSorted(([a], [b]) => (a < b ? -1 : 1));
     const all = sum(measured.map(([, { finds }]) => finds));
     if (all === 0) return [];
+    const scale =
+      sum(measured.map(([, { seconds }]) => seconds)) /
+      sum(measured.map(([name, { runs }]) => runs * costOf(name)));
     const cells = measured.map(([name, { runs, finds }]) => ({
       name,
       chance: (((finds + smoothing / measured.length) / runs) * all) / (all + smoothing),
-      seconds: costOf(bug, name),
+      seconds: scale * costOf(name),
     }));
     const bySize = SIZES.map((size) => cells.filter(({ name }) => name.startsWith(size)));
     return bySize.some(({ length }) => length === 0) ? [] : [bySize];
@@ -105,12 +106,15 @@ export const CURRENT: Weights = {
 
 /**
  * Without these, the fit drops each cell that no known bug needs, and then misses bugs that it has not seen. Each is a
- * bug that only one cell finds, in a peer that every fitted kind suits.
+ * bug that only one cell finds, in a peer of ordinary cost that every fitted kind suits.
  */
 function imaginedBugs(bugs: readonly Estimate[]): Estimate[] {
-  const model = bugs
-    .map((bug) => bug.map((cells) => cells.filter(isFitted)))
-    .reduce((a, b) => (b.flat().length > a.flat().length ? b : a));
+  const fitted = bugs.map((bug) => bug.map((cells) => cells.filter(isFitted)));
+  const most = Math.max(...fitted.map((bug) => bug.flat().length));
+  const complete = fitted
+    .filter((bug) => bug.flat().length === most)
+    .toSorted((a, b) => a[0]![0]!.seconds - b[0]![0]!.seconds);
+  const model = complete[complete.length >> 1]!;
   return model
     .flat()
     .map((only) =>

@@ -25,35 +25,53 @@ function answerOf<T>(child: ChildProcess): Promise<T | null> {
   });
 }
 
-/** Adds to the journal at `path` each missing bug for which `taskFor` returns a task. It runs `jobs` processes in `checkout`. */
-export async function extendJournal(
-  path: string,
-  { checkout, jobs }: { readonly checkout: string; readonly jobs: number },
-  taskFor: (name: string) => Omit<Task, 'name'> | null,
+/** Where a measurement runs, and where it keeps its results. */
+export interface Side {
+  readonly checkout: string;
+  readonly path: string;
+}
+
+type Worker = readonly [child: ChildProcess, bugs: readonly string[]];
+
+async function start({ checkout }: Side): Promise<Worker> {
+  const child = fork(new URL('worker.ts', import.meta.url), { cwd: checkout });
+  const names = await answerOf<string[]>(child);
+  if (names === null) throw new Error(`the bugs of ${checkout} do not load`);
+  return [child, names];
+}
+
+/** Returns the worker for the next task. */
+async function perform(worker: Worker, side: Side, task: Task): Promise<Worker> {
+  const [child] = worker;
+  const timer = setTimeout(() => child.kill('SIGKILL'), PATIENCE * task.seconds * 1_000);
+  child.send(task);
+  const tallies = await answerOf<Tallies>(child);
+  clearTimeout(timer);
+  appendFileSync(side.path, `${JSON.stringify([task.name, tallies])}\n`);
+  if (tallies !== null) return worker;
+  console.error(`${task.name} has hung or ended its process`);
+  return start(side);
+}
+
+/**
+ * Adds to the journals each missing bug for which `taskFor` returns a task. All sides measure a bug at the same time,
+ * because the load of the machine changes what a CPU second does.
+ */
+export async function extendJournals(
+  sides: readonly Side[],
+  jobs: number,
+  taskFor: (name: string) => Task | null,
 ): Promise<void> {
-  const taken = new Set(readJournal(path).keys());
-  async function start(): Promise<[ChildProcess, string[]]> {
-    const child = fork(new URL('worker.ts', import.meta.url), { cwd: checkout });
-    const names = await answerOf<string[]>(child);
-    if (names === null) throw new Error(`the bugs of ${checkout} do not load`);
-    return [child, names];
-  }
+  const taken = new Set(readJournal(sides[0]!.path).keys());
   async function work(): Promise<void> {
-    let [child, names] = await start();
-    for (const name of names) {
+    let workers = await Promise.all(sides.map(start));
+    for (const name of workers[0]![1]) {
       const task = taken.has(name) ? null : taskFor(name);
       if (task === null) continue;
       taken.add(name);
-      const timer = setTimeout(() => child.kill('SIGKILL'), PATIENCE * task.seconds * 1_000);
-      child.send({ ...task, name });
-      const tallies = await answerOf<Tallies>(child);
-      clearTimeout(timer);
-      appendFileSync(path, `${JSON.stringify([name, tallies])}\n`);
-      if (tallies !== null) continue;
-      console.error(`${name} has hung or ended its process`);
-      [child, names] = await start();
+      workers = await Promise.all(workers.map((each, at) => perform(each, sides[at]!, task)));
     }
-    child.disconnect();
+    for (const [child] of workers) child.disconnect();
   }
   await Promise.all(Array.from({ length: jobs }, work));
 }

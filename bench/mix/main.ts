@@ -1,61 +1,62 @@
 /**
- * Fits the weights of scenarios/adaptive/mix.ts, and compares the default search of two checkouts. Run it from the root.
+ * Fits the weights of scenarios/adaptive/mix.ts, and compares the default search with that of another checkout,
+ * whose packages must be installed. Run it from the root.
  *
- *     node --import tsx bench/mix/main.ts record kinds.jsonl
  *     node --import tsx bench/mix/main.ts fit kinds.jsonl
- *     node --import tsx bench/mix/main.ts search new.jsonl
- *     node --import tsx bench/mix/main.ts search old.jsonl --checkout ../old
- *     node --import tsx bench/mix/main.ts compare old.jsonl new.jsonl
+ *     node --import tsx bench/mix/main.ts compare ../old old.jsonl new.jsonl
  *
- * `record` and `search` continue a file that exists. Start a new one when the simulator changes.
+ * Each command continues its files if they exist. Start new ones when the simulator changes.
  */
 import { availableParallelism } from 'node:os';
-import { program, type Command } from 'commander';
-import { isSetAside } from './bugs.ts';
+import { program } from 'commander';
+import { firstSeedOf, isSetAside } from './bugs.ts';
 import { describeComparison } from './compare.ts';
 import { describeFit } from './fit.ts';
-import { extendJournal, readJournal } from './journal.ts';
+import { extendJournals, readJournal } from './journal.ts';
 
 interface Options {
-  readonly checkout?: string;
-  readonly jobs: string;
   readonly seconds: string;
   readonly only: string;
 }
 
-function measuring(name: string, description: string, byKind: boolean): Command {
-  return program
-    .command(`${name} <file>`)
-    .description(description)
-    .option('--jobs <n>', 'the number of processes', String(availableParallelism()))
-    .option('--seconds <n>', 'the most CPU seconds for one bug', '10')
-    .option('--only <pattern>', 'measure only the bugs whose names match', '')
-    .action((file: string, { checkout = '.', jobs, seconds, only }: Options) =>
-      extendJournal(file, { checkout, jobs: Number(jobs) }, (bug) => {
-        if (!new RegExp(only).test(bug) || (byKind && isSetAside(bug))) return null;
-        // One find says whether a bug is found, but a rate needs several. The search shares no seed with the fit.
-        const finds = byKind ? 20 : isSetAside(bug) ? 15 : 1;
-        return { byKind, seconds: Number(seconds), finds, firstSeed: byKind ? 1_000_001 : 1 };
-      }),
-    );
-}
-
-measuring('record', 'measure each kind of run on the bugs that are not set aside', true);
-measuring('search', 'measure the default scenario on every bug', false).option(
-  '--checkout <folder>',
-  'measure another checkout, whose packages are installed',
-);
+/** So many finds give a rate. One is enough to say that a bug is found. */
+const FINDS = { byKind: 20, setAside: 15 };
 
 program
   .command('fit <file>')
-  .description('print the weights that the result of record suggests')
-  .action((file: string) => console.log(describeFit(readJournal(file)).join('\n')));
+  .description(
+    'measure each kind of run on the bugs that are not set aside, and print the best weights',
+  )
+  .action(async (path: string) => {
+    await extendJournals([{ checkout: '.', path }], availableParallelism(), (name) => {
+      if (isSetAside(name)) return null;
+      return {
+        name,
+        byKind: true,
+        seconds: 10,
+        finds: FINDS.byKind,
+        firstSeed: 1e9 + firstSeedOf(name),
+      };
+    });
+    console.log(describeFit(readJournal(path)).join('\n'));
+  });
 
 program
-  .command('compare <old> <new>')
-  .description('compare two results of search')
-  .action((old: string, now: string) =>
-    console.log(describeComparison(readJournal(old), readJournal(now)).join('\n')),
-  );
+  .command('compare <checkout> <old> <new>')
+  .description('search for every bug with the default scenario of that checkout and of this one')
+  .option('--seconds <n>', 'the most CPU seconds for one bug', '10')
+  .option('--only <pattern>', 'measure only the bugs whose names match', '')
+  .action(async (checkout: string, old: string, now: string, { seconds, only }: Options) => {
+    const sides = [
+      { checkout, path: old },
+      { checkout: '.', path: now },
+    ];
+    await extendJournals(sides, Math.max(1, availableParallelism() >> 1), (name) => {
+      if (!new RegExp(only).test(name)) return null;
+      const finds = isSetAside(name) ? FINDS.setAside : 1;
+      return { name, byKind: false, seconds: Number(seconds), finds, firstSeed: firstSeedOf(name) };
+    });
+    console.log(describeComparison(readJournal(old), readJournal(now)).join('\n'));
+  });
 
 await program.parseAsync();

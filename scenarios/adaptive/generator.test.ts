@@ -71,13 +71,20 @@ test('most clusters have three servers, and a given range limits the choice', ()
 test('each suitable kind gets its share of the weights, and no other kind gets any', () => {
   expect(Math.max(...Object.values(MIX).flat())).toBeLessThanOrEqual(MAX_WEIGHT);
   const kinds = seeds(4_000).map((seed) => kindOf(raft, seed, 2));
-  const suitable = ['traffic', 'macros', 'portfolio', 'chaos'];
+  const suitable = Object.keys(MIX).filter((kind) =>
+    /^(?:traffic|macros|portfolio|chaos$)/.test(kind),
+  );
   expect(new Set(kinds)).toEqual(new Set(suitable));
   const total = suitable.reduce((sum, kind) => sum + MIX[kind][0], 0);
   for (const kind of suitable) {
     const share = kinds.filter((each) => each === kind).length / kinds.length;
     expect(Math.abs(share - MIX[kind][0] / total)).toBeLessThan(0.025);
   }
+});
+
+test('a pair of servers with a fixed membership gets many traffic walks', () => {
+  const walkers = seeds(200).map((seed) => drawAdaptive(raft, seed, 2).walk?.walker.kind);
+  expect(walkers.filter((kind) => kind === 'traffic').length).toBeGreaterThan(60);
 });
 
 test('a peer that needs a clock gets only timed runs', () => {

@@ -51,10 +51,10 @@ function random(suits: Kind['suits'], draw: Strategy['draw']): Kind {
   return { suits, draw: (peer, seed, peers) => drawRandom(peer, seed, draw(seed, peers)) };
 }
 
-/** A traffic walk that follows a script now and then. */
+/** A traffic walk that follows a script now and then, where it can. */
 function directed(small: Direction, large: Direction): Kind {
   return {
-    suits: mayFollowScript,
+    suits: mayWalk,
     draw: (peer, seed, peers) => drawTraffic(peer, seed, peers, peers < LARGE ? small : large),
   };
 }
@@ -74,12 +74,13 @@ function onlyIf(suits: Kind['suits'], kind: Kind): Kind {
   return { ...kind, suits: (...run) => kind.suits(...run) && suits(...run) };
 }
 
-/** The cluster always begins with a random membership, which a third of the other random walks do. */
+/** If the peer allows it, the cluster begins with a random membership, as it does in a third of the other random walks. */
 function withFewMembers(kind: Kind): Kind {
   return {
-    suits: (peer, seed, peers) => kind.suits(peer, seed, peers) && mayBeginSmall(peer),
+    suits: kind.suits,
     draw(peer, seed, peers) {
       const run = kind.draw(peer, seed, peers);
+      if (!mayBeginSmall(peer)) return run;
       const members = drawMembers(new Sequence(seed, 'few members'), peers);
       return { ...run, config: withMembersOf(peer, run.config, members) };
     },

@@ -83,6 +83,11 @@ export function calmValues(spec: OptionSpec): readonly OptionValues[string][] {
   return tries.filter((value) => withoutFaults.includes(value));
 }
 
+const BEFORE_CALM: readonly Direction[] = [
+  { scripts: [] },
+  { scripts: ['comeback', 'absence'], maxPause: 600 },
+];
+
 /**
  * Returns a run that ends with a calm period. Half of them have a walk before it, which may leave stale
  * state behind. The others begin with few members, and so have servers to add.
@@ -108,7 +113,11 @@ export function drawCalm(peer: Peer, seed: Seed, peers: number): GeneratedSchedu
     service: { ...config.service, snapshotEvery: draw.pick([0, 0, 0, 3, 20]) },
     ...(peer.options && { options }),
   };
-  if (hasPast) return withDirection({ ...drawn, config: calm }, { scripts: [] });
+  if (hasPast)
+    return withDirection(
+      { ...drawn, config: calm },
+      peers < 3 ? BEFORE_CALM[0]! : draw.pick(BEFORE_CALM),
+    );
   const size = peer.inputs?.includes('reconfigure') ? draw.pick([1, draw.int(1, peers)]) : peers;
   const least = Math.min(peer.minVoters ?? 1, peers);
   const fresh = withBootstrap(calm, { voters: serverIds(Math.max(size, least)), learners: [] });
@@ -124,8 +133,9 @@ export function drawTraffic(
   direction: Direction = { scripts: [] },
 ): GeneratedSchedule {
   const run = drawRandom(peer, seed, traffic.draw(seed, peers));
-  // Scripts need messages that can overtake each other.
-  if (run.config.network.transport === 'connections') return withDirection(run, { scripts: [] });
+  // Scripts need servers that can replace a leader, and messages that can overtake each other.
+  if (peers < 3 || run.config.network.transport === 'connections')
+    return withDirection(run, { scripts: [] });
   // A failed write would end this long script early.
   if (direction.hasStraggler)
     return withDirection({ ...run, walk: { ...run.walk!, refusedWritePpm: 0 } }, direction);

@@ -64,6 +64,12 @@ test('a cycle and a list with holes keep their shape', () => {
     expect(copyMessage({ list })).toStrictEqual({ list });
 });
 
+test('a large value that many entries share is copied once', () => {
+  const shared = Array.from({ length: 100 }, () => ({}));
+  const copy = copyMessage(Array.from({ length: 100 }, () => shared));
+  expect([copy[0] === shared, copy[0] === copy[1]]).toEqual([false, true]);
+});
+
 test('a long linked list is copied', () => {
   let list = null;
   for (let i = 0; i < 20_000; i++) list = { next: list };
