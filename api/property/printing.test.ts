@@ -45,10 +45,10 @@ test('only the counterexample prints, and the first command opens it', () => {
       '      > n2 logs: \\u{1b}timer',
       '  #3  n2 write w1 is durable',
       '      > n2 logs: \\u{1b}persisted',
-      '  #4  n2 receives RequestVote t1 last 0/0 from n1: votes for n1 (caused by #0)',
-      '      > n2 logs: \\u{1b}message',
-      '  #5  n2 write w2 is durable',
-      '      > n2 logs: \\u{1b}persisted',
+      '  #4  n1 receives RequestVote t1 last 0/0 from n2: votes for n2',
+      '      > n1 logs: \\u{1b}message',
+      '  #5  n1 write w2 is durable',
+      '      > n1 logs: \\u{1b}persisted',
     ]);
   }
   expect(found).toMatch(

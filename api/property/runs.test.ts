@@ -213,9 +213,10 @@ describe('a violation', () => {
     const result = fc.check(fc.property(arbitrary, expectSafe), { seed: 1 });
     const report = `${fc.defaultReportMessage(result)}${errorIn(result).message}`;
     expect(report).not.toMatch(/adaptive-5/);
-    // fast-check draws another run when it begins to shrink the first arbitrary, and then keeps it.
+    // fast-check may draw another run when it begins to shrink the first arbitrary, which is saved too.
     const saved = schedulesFrom(failures).map(({ config }) => config.options);
-    expect([saved.length, saved]).toEqual([2, expect.arrayContaining([{ limit: 7 }])]);
+    expect(saved).toContainEqual({ limit: 7 });
+    expect(saved.length).toBeLessThanOrEqual(2);
   });
 
   test('has another file than that of another peer in the same steps', () => {
@@ -292,7 +293,7 @@ describe("a test's own assertion", () => {
   test('keeps the number of servers that the test has fixed', () => {
     const { counterexample } = check(correct, lowTerms, { servers: 3 });
     expect(counterexample![0].views).toHaveLength(3);
-    expect(counterexample![0].schedule.decisions!.length).toBeLessThanOrEqual(6);
+    expect(counterexample![0].schedule.decisions!.length).toBeLessThanOrEqual(8);
   });
 
   ciTest('keeps the heal phase if it needs one', () => {

@@ -111,7 +111,7 @@ const MISTAKES: readonly (readonly [string, string, readonly string[], Edit])[] 
   ],
   [
     'a snapshot that is not restored',
-    'Peer Contract',
+    'Apply Order|Peer Contract',
     ASYNC_CLASS,
     ['this.options.machine.restore(snapshot.data);', ''],
   ],

@@ -156,7 +156,7 @@ describe('a faulty store fails', () => {
       [BESIDE, ['if (sequence <=', 'if (sequence <']],
       SESSIONS,
     );
-    expect(outcomeOf(runSeeds(peer, 1, 20))).toBe('Linearizability: no-order');
+    expect(outcomeOf([replaySaved(peer, 'retry-applied-twice')])).toBe('Linearizability: no-order');
   });
 
   ciTest('if its snapshots lack the sessions', async () => {

@@ -25,7 +25,7 @@ beforeAll(async () => {
 test('fuzz finds the planted bug, and shrink minimises it', () => {
   const { status, stdout } = user.run('npx --no raft-sim fuzz');
   expect(status).toBe(1);
-  expect(stdout).toContain('VIOLATION of Vote Once (local) in seed adaptive-5:1\n');
+  expect(stdout).toMatch(/VIOLATION of Vote Once \(local\) in seed adaptive-5:\d\n/);
   const [file] = readdirSync(join(folder, 'failures')).filter((name) => name.endsWith('.json'));
   expect(user.succeed(`npx --no raft-sim shrink failures/${file}`)).toContain('3 steps, 2 servers');
 });

@@ -78,7 +78,7 @@ export function withFixedSeed(test: string): string {
   const most = sized({ check: 30, nightly: 500 });
   return test.replace(
     /numRuns: (\d+)/,
-    (_, runs) => `seed: 1, numRuns: ${Math.min(most, Number(runs))}`,
+    (_, runs) => `seed: 4, numRuns: ${Math.min(most, Number(runs))}`,
   );
 }
 

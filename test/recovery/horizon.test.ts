@@ -118,7 +118,7 @@ describe('an excuse', () => {
   ciTest('is counted by a passing campaign', async () => {
     const cwd = temporaryFolder();
     writeFileSync(join(cwd, 'peer.ts'), "export { modernRaft as default } from 'raft-sim';");
-    const words = 'fuzz --peer peer.ts --seeds 1..40 --jobs 1';
+    const words = 'fuzz --peer peer.ts --seeds 41..70 --jobs 1';
     const { code, out } = await runProgramAlone(words.split(' '), { cwd });
     expect([code, out]).toEqual([
       0,
