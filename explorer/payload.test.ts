@@ -338,7 +338,7 @@ describe('payload', () => {
 
   test('of another version or damaged is rejected', () => {
     const bytes = packRun(recordScenario('canary', 2), NOTHING);
-    const text = new TextDecoder('latin1').decode(bytes);
+    const text = Buffer.from(bytes).toString('latin1');
     const other = Uint8Array.from(text.replace('"version":10', '"version":12'), (c) =>
       c.charCodeAt(0),
     );

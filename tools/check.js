@@ -3,7 +3,7 @@
  * program because `cmd` cannot set a variable for one command.
  */
 import { parseArgs } from 'node:util';
-import concurrently from 'concurrently';
+import { concurrently } from 'concurrently';
 import { leftSince, listCheckout } from './leftovers.cjs';
 
 const { shard } = parseArgs({ options: { shard: { type: 'string', default: '1/1' } } }).values;

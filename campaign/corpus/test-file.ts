@@ -216,7 +216,7 @@ export function testCommand(directory: string): string {
     return `${exec} ${runner === 'jest' ? 'jest' : 'vitest run'}${flag}`;
   }
   if (findUpwards(resolve('.'), 'node_modules/tsx') !== null) return 'node --import tsx --test';
-  // Node 20 cannot run TypeScript, and later versions may have the feature switched off.
+  // Node's support for TypeScript may be switched off.
   return Reflect.get(process.features, 'typescript') ? 'node --test' : `${exec} tsx --test`;
 }
 

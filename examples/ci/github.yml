@@ -14,7 +14,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       # A violation fails the report job below, which merges the shards.
       - run: npx --no raft-sim fuzz --seeds from:${{ github.sha }} --time 3m --shard ${{ matrix.part }}/4 --reporter console || true
@@ -32,7 +32,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - uses: actions/download-artifact@v8
         with:

@@ -31,9 +31,6 @@ const LIBRARIES = [
 const PACKAGE = 'raftsim';
 const VIRTUAL_DIRECTORY = 'raft-sim-adapter';
 
-/** Older releases lack `-buildvcs`. */
-const OLDEST_MINOR = 18;
-
 export interface BuildRequest {
   /** An absolute path, inside the user's Go module if there is one. */
   readonly directory: string;
@@ -111,7 +108,7 @@ function adapterCompilation(workspace: Workspace, library: string, minor: Minor)
   return {
     ...workspace,
     env: module === null ? { ...env, GOPATH: gopath + delimiter + env['GOPATH'] } : env,
-    toolchain: findGo(workspace, OLDEST_MINOR),
+    toolchain: findGo(workspace),
     command: ['build', '-buildvcs=false'],
     target: `${ownPath}/etcd`,
     overlay: new Map(

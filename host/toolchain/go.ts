@@ -31,21 +31,21 @@ export interface Toolchain {
   readonly settings: string;
 }
 
-/** The oldest release whose runtime can be patched. `go:wasmexport` needs it too. */
-export const OLDEST_PATCHED_MINOR = 24;
+/** The patches of the runtime fit no earlier release. */
+const OLDEST_MINOR = 27;
 
 /** The releases with which the patches were tested. */
-export const TESTED_RELEASES = 'Go 1.24 to 1.27';
+export const TESTED_RELEASES = 'Go 1.27';
 
 const SETTINGS = ['GOFLAGS', 'GOOS', 'GOARCH', 'GOAMD64', 'GOWASM', 'GOEXPERIMENT', 'CGO_ENABLED'];
 
 /**
  * Returns the Go that `go` would use in `context`, which follows GOTOOLCHAIN, go.mod and go.work.
- * Throws RaftSimError E_USAGE if there is none, or it is older than 1.`oldestMinor`, and E_WRITE if
+ * Throws RaftSimError E_USAGE if there is none, or it is too old, and E_WRITE if
  * the cache cannot be written.
  */
-export function findGo(context: GoContext, oldestMinor: number = OLDEST_PATCHED_MINOR): Toolchain {
-  const hint = `Install Go 1.${oldestMinor} or later, and put it in PATH.`;
+export function findGo(context: GoContext): Toolchain {
+  const hint = `Install Go 1.${OLDEST_MINOR} or later, and put it in PATH.`;
   const ask = (env: GoContext['env'], directory: string, ...names: string[]): string[] =>
     runGo({ ...context, directory, env }, ['env', ...names], hint).split(/\r?\n/);
   const local = { ...context.env, GOTOOLCHAIN: 'local' };
@@ -60,8 +60,8 @@ export function findGo(context: GoContext, oldestMinor: number = OLDEST_PATCHED_
   }
   const [line = '', found = '', moduleCache = '', ...settings] = answers;
   const version = /go1\S*/.exec(line)?.[0] ?? 'this release of Go';
-  if (!(Number(/^go1\.(\d+)/.exec(version)?.[1]) >= oldestMinor))
-    throw unsupportedGo({ version }, `Go 1.${oldestMinor} or later is needed`);
+  if (!(Number(/^go1\.(\d+)/.exec(version)?.[1]) >= OLDEST_MINOR))
+    throw unsupportedGo({ version }, `Go 1.${OLDEST_MINOR} or later is needed`);
   const isInCache = moduleCache !== '' && found.startsWith(moduleCache + sep);
   const root = isInCache ? linkTo(found, version) : found;
   // The release that GOTOOLCHAIN names may also be a program in PATH.

@@ -11,7 +11,7 @@ export interface GoLabOptions {
 
 /**
  * Compiles the solution of the 6.824 lab in `directory`, for `peer` in a configuration file or for
- * `runLabClass`. It needs Go 1.24 or later, and caches the result.
+ * `runLabClass`. It needs Go 1.27 or later, and caches the result.
  *
  * Rejects with RaftSimError: E_USAGE if Go is missing or unsupported, E_FILE or E_SCHEMA if the
  * directory holds no solution, and E_SYNTAX if it does not compile.

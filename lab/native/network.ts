@@ -4,7 +4,6 @@
  * labrpc does not identify callers, so each sender is inferred from the order in which the tester connects
  * its servers. An unknown one is shown as `client`.
  */
-import { groupBy } from '../../lib/arrays.ts';
 import type { RunEvent } from './types.ts';
 
 export const CLIENT = 'client';
@@ -109,7 +108,7 @@ export class Network {
     if (verb !== null) action.verbs.set(server, [...(action.verbs.get(server) ?? []), verb]);
     action.lastNs = timeNs;
     const servers = [...this.ends.keys()].toSorted();
-    action.links = [...groupBy(servers, (each) => this.reachOf(each).join())]
+    action.links = [...Map.groupBy(servers, (each) => this.reachOf(each).join())]
       .filter(([reach]) => reach !== '')
       .map(([reach, from]) => (from.join() === reach ? reach : `${from.join()} to ${reach}`))
       .join(' | ');
@@ -118,7 +117,9 @@ export class Network {
 
 /** `disconnects S1; connected: S0,S2`. A bar separates the sides of a partition. */
 export function describeAction({ verbs, links }: TesterAction): string {
-  const groups = groupBy([...verbs.keys()].toSorted(), (server) => verbs.get(server)!.join(', '));
+  const groups = Map.groupBy([...verbs.keys()].toSorted(), (server) =>
+    verbs.get(server)!.join(', '),
+  );
   const done = [...groups].map(([words, servers]) => `${words} ${servers.join()}`);
   return `${done.join('; ') || 'changes links'}; connected: ${links || 'none'}`;
 }

@@ -1,5 +1,4 @@
 /** Describes the state in which a watched run has left each server. */
-import { groupBy } from '../../lib/arrays.ts';
 import { topicOfField } from '../../lib/values/raft-fields.ts';
 import { CLIENT } from './network.ts';
 import { inSeconds } from './rpcs.ts';
@@ -22,7 +21,7 @@ export function describeServers(
   const values = new Map([...newest.values()].map((actor) => [actor, new Map(actor.earlier)]));
   for (const { actor, changes } of steps)
     for (const [path, , after] of changes) values.get(actor!)?.set(path, after);
-  const servers = [...groupBy([...newest.values()], ({ server }) => server)]
+  const servers = [...Map.groupBy([...newest.values()], ({ server }) => server)]
     .filter(([server]) => server !== CLIENT)
     .toSorted(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
     .map(([server, own]) => ({
@@ -61,10 +60,11 @@ function listFields(
   const present = values.filter(
     ([path, text]) => text !== '' && path !== 'me' && !isOutdated(path),
   );
-  return [...groupBy(present, ([path]) => path.replace(/\[\d+\]$/, ''))].flatMap(([name, items]) =>
-    items.every(([path], i) => path === `${name}[${i}]`)
-      ? `${prefix}${name}=[${items.map(([, text]) => text).join(' ')}]`
-      : items.map(([path, text]) => `${prefix}${path}=${text}`),
+  return [...Map.groupBy(present, ([path]) => path.replace(/\[\d+\]$/, ''))].flatMap(
+    ([name, items]) =>
+      items.every(([path], i) => path === `${name}[${i}]`)
+        ? `${prefix}${name}=[${items.map(([, text]) => text).join(' ')}]`
+        : items.map(([path, text]) => `${prefix}${path}=${text}`),
   );
 }
 

@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
-import { nodeBinary } from '../../test/node-binaries.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { Freezer } from './freeze.ts';
 
@@ -56,9 +55,7 @@ test.each([
   expect(freeze([value, {}]).hasGaps).toBe(hasGaps);
 });
 
-ciTest('no method of a Map or a Set of Node 26 changes a frozen one', () => {
-  const node = nodeBinary('26');
-  if (node === null) throw new Error('run `npx -y -p node@26 node --version` first');
+ciTest('no method of a Map or a Set changes a frozen one', () => {
   const script = `
     import { Freezer } from './lib/values/freeze.ts';
     const [refused, changed] = [[], []];
@@ -75,7 +72,13 @@ ciTest('no method of a Map or a Set of Node 26 changes a frozen one', () => {
           if (String([...collection]) !== String([...make()])) changed.push(name);
         }
     console.log(JSON.stringify({ changed, inserts: refused.filter((each) => /^get/.test(each)) }));`;
-  const out = execFileSync(node, ['--import', 'tsx', '--input-type=module', '-e', script]);
+  const out = execFileSync(process.execPath, [
+    '--import',
+    'tsx',
+    '--input-type=module',
+    '-e',
+    script,
+  ]);
   expect(JSON.parse(String(out))).toEqual({
     changed: [],
     inserts: ['getOrInsert 3', 'getOrInsertComputed 3'],

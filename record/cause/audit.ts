@@ -54,9 +54,6 @@ interface Leader {
 /** Something that a restart lacks: a test for the lines that write it, its new value and its old one. */
 type Loss = readonly [writes: (deed: Deed) => boolean, now: string, old: string];
 
-/** A wrong record of a follower precedes the commit that relies on it. */
-const RULES = ['vote', 'log', 'progress', 'commit', 'save'] as const;
-
 class Auditor {
   readonly sections: readonly Section[];
   private readonly steps: Steps;
@@ -85,8 +82,16 @@ class Auditor {
 
   check(section: Section): Remark[] {
     const { node, after, isStart } = section;
-    const rules = isStart ? (['restart'] as const) : RULES;
-    const remarks = rules.flatMap((rule) => this[rule](section));
+    // A wrong record of a follower precedes the commit that relies on it.
+    const remarks = isStart
+      ? this.restart(section)
+      : [
+          ...this.vote(section),
+          ...this.log(section),
+          ...this.progress(section),
+          ...this.commit(section),
+          ...this.save(section),
+        ];
     const leader = this.leaders.get(valueIn(after, this.fields.term));
     for (const entry of after.log === section.before.log ? [] : entriesOf(after))
       this.held.add(`${node} ${entry[0]} ${entry[1]}`);

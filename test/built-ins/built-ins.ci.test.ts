@@ -1,17 +1,13 @@
-/** The language's built-ins stay inside the simulation, on any machine and on the newest Node. */
+/** The language's built-ins stay inside the simulation, on any machine. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { bundleGuest } from '../../host/bundle/bundle.ts';
-import { nodeBinary } from '../node-binaries.ts';
 import { MAIN } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { leading } from '../tier.ts';
 import { writeFiles } from '../write-files.ts';
 
-const MAJORS = /^VERSIONS='(.*)'/m.exec(readFileSync('.ci/run', 'utf8'))![1]!.split(' ');
-const NEWEST = MAJORS.at(-1)!;
 const NEUTRAL = { TZ: 'UTC', LC_ALL: 'en_US.UTF-8' };
 const BERLIN = { TZ: 'Europe/Berlin', LC_ALL: 'sv_SE.UTF-8' };
 const NEW_YORK = { TZ: 'America/New_York', LC_ALL: 'tr_TR.UTF-8' };
@@ -20,22 +16,18 @@ const quoted = (path) => JSON.stringify(resolve(path));
 const USES = `import * as uses from ${quoted('test/built-ins/uses.js')};`;
 const ALL_RESULTS = 'Promise.all(Object.values(uses).map((use) => use()))';
 
-const binaries = {};
-
-function runNode(major, machine, args, cwd?) {
-  const node = (binaries[major] ??= nodeBinary(major));
-  if (node === null) throw new Error(`run \`npx -y -p node@${major} node --version\` first`);
+function runNode(machine, args, cwd?) {
   const env = { ...process.env, ...machine };
-  return execFileSync(node, args, { cwd, env, encoding: 'utf8', maxBuffer: Infinity });
+  return execFileSync(process.execPath, args, { cwd, env, encoding: 'utf8', maxBuffer: Infinity });
 }
 
-function onNode(major, machine, imports, expression) {
+function onNode(machine, imports, expression) {
   const code = `${imports} console.log(JSON.stringify(await ${expression}));`;
-  return JSON.parse(runNode(major, machine, ['--input-type=module', '-e', code]));
+  return JSON.parse(runNode(machine, ['--input-type=module', '-e', code]));
 }
 
 /** Returns what `expression` has resolved to after the first step of an HTTP program, or null. */
-async function inRealm(major, machine, expression) {
+async function inRealm(machine, expression) {
   const folder = writeFiles(temporaryFolder(), {
     'adapter.js': 'export default ({ launch }) => launch({ address: (n) => `localhost:${n}` });',
     'main.mjs': `${USES} Promise.resolve(${expression}).then(console.log);`,
@@ -51,33 +43,30 @@ async function inRealm(major, machine, expression) {
     let result = null;
     const port = { print: ([value]) => (result = value), fail: console.log, nowMs: () => 1.5 };
     inside.act(inside.create(port, start), start);`;
-  return onNode(major, machine, step, 'result');
+  return onNode(machine, step, 'result');
 }
 
-test('each built-in of the newest Node is classified', () => {
+test('each built-in of Node is classified', () => {
   const classified = readFileSync('test/built-ins/classified.txt', 'utf8')
     .match(/^[\w.]*: .*/gm)!
     .map((line) => line.split(': '))
     .flatMap(([prefix, names]) => names.split(' ').map((name) => prefix + name));
   const imports = `import vm from 'node:vm'; import { listBuiltIns } from ${quoted('test/built-ins/list.js')};`;
-  const found = onNode(NEWEST, NEUTRAL, imports, "listBuiltIns(vm.runInNewContext('globalThis'))");
+  const found = onNode(NEUTRAL, imports, "listBuiltIns(vm.runInNewContext('globalThis'))");
   expect(found).toEqual(expect.arrayContaining(['Array.fromAsync', 'Temporal.Now.instant']));
   expect(found.filter((path) => !classified.includes(path))).toEqual([]);
 });
 
-test.each(leading([...new Set([NEWEST, process.versions.node.split('.')[0], ...MAJORS])], 2, 2))(
-  'a realm on any machine gives the results of Node %s with UTC and en-US, within a step',
-  async (major) => {
-    const expected = onNode(major, NEUTRAL, USES, ALL_RESULTS);
-    for (const machine of [BERLIN, NEW_YORK])
-      expect(await inRealm(major, machine, ALL_RESULTS)).toEqual(expected);
-  },
-);
+test('a realm on any machine gives the results of Node with UTC and en-US, within a step', async () => {
+  const expected = onNode(NEUTRAL, USES, ALL_RESULTS);
+  for (const machine of [BERLIN, NEW_YORK])
+    expect(await inRealm(machine, ALL_RESULTS)).toEqual(expected);
+});
 
 test('Temporal.Now reads the virtual clock', async () => {
   const readings =
     'Object.getOwnPropertyNames(Temporal.Now).map((name) => [name, Temporal.Now[name]()])';
-  expect(Object.fromEntries(await inRealm(NEWEST, BERLIN, readings))).toEqual({
+  expect(Object.fromEntries(await inRealm(BERLIN, readings))).toEqual({
     instant: '2023-11-14T22:13:20.0015Z',
     plainDateISO: '2023-11-14',
     plainDateTimeISO: '2023-11-14T22:13:20.0015',
@@ -106,7 +95,6 @@ test('a class that uses each built-in has one hash in two time zones and two loc
       };`,
   });
   const args = [MAIN, 'replay', 'calm:1', '--peer', 'peer.ts', '--servers', '3'];
-  const hashOn = (machine) =>
-    /Hash\W+([\da-f]{8,})/.exec(runNode(NEWEST, machine, args, folder))![1];
+  const hashOn = (machine) => /Hash\W+([\da-f]{8,})/.exec(runNode(machine, args, folder))![1];
   expect(hashOn(BERLIN)).toBe(hashOn(NEW_YORK));
 });

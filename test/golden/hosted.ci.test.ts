@@ -45,7 +45,7 @@ test.each([labTests(2), BRIDGED])('a lab class keeps the runs of %s', async (com
   expect(await hashOf(command, resolve('lab/examples/complete/raft.ts'))).toMatchSnapshot();
 });
 
-// Go's runtime takes part in these runs. Go 1.24, 1.25 and 1.26 all give these hashes.
+// Go's runtime takes part in these runs.
 describeWithGo('a solution in Go', () => {
   const env = { ...GO_ENVIRONMENT, XDG_CACHE_HOME: temporaryFolder() };
 

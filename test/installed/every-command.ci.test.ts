@@ -7,8 +7,7 @@ import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
-import { nodeBinary } from '../node-binaries.ts';
-import { leading, tierOf } from '../tier.ts';
+import { tierOf } from '../tier.ts';
 import { newUser, tarball, type User } from './installed.ts';
 
 jest.setTimeout(600_000);
@@ -92,14 +91,6 @@ const CLASS: Readonly<Record<string, Row>> = {
   coverage: ['--seeds 1..20', 6, /INCOMPLETE/],
 };
 
-/** What differs between versions of Node is how code is loaded, in this thread and in workers. The others are for the nightly run. */
-const LOADING: Readonly<Record<string, Row>> = {
-  fuzz: PURE['fuzz']!,
-  replay: PURE['replay']!,
-  lab: PURE['lab']!,
-};
-const ON_OTHERS = tierOf() === 'nightly' ? PURE : LOADING;
-
 /** CI runs the commands that load a class differently: to test it, fuzz it and open its failure. */
 const CLASS_LOADING = ['lab', 'fuzz', 'replay', 'step', 'explore'];
 
@@ -133,19 +124,12 @@ test('the package packs to at most 4 MB, and takes at most 52 MB with its depend
 });
 
 describe.each([
-  ['22', 'voter.ts#forgetful', PURE],
-  ['20', 'voter.ts#forgetful', ON_OTHERS],
-  ['22', 'student.ts', CLASS],
-  ...leading([['24', 'voter.ts#forgetful', ON_OTHERS]], 0, 0),
-])('Node %s, %s', (major, peer, table) => {
-  const node = nodeBinary(major);
-  if (node === null) {
-    test.todo(`Node ${major}, which is not on this machine`);
-    return;
-  }
-  const folder = (): string => join(user.folder, `${major}-${peer.slice(0, 5)}`);
+  ['voter.ts#forgetful', PURE],
+  ['student.ts', CLASS],
+])('%s', (peer, table) => {
+  const folder = (): string => join(user.folder, peer.slice(0, 5));
   const run = (words: string): readonly [code: number | null, out: string] => {
-    const program = `"${node}" ../node_modules/raft-sim/dist/cli/main.js`;
+    const program = 'node ../node_modules/raft-sim/dist/cli/main.js';
     const { status, stdout, stderr } = user.run(`${program} ${words}`, folder());
     return [status, stdout + stderr];
   };
@@ -156,7 +140,7 @@ describe.each([
     const [, help] = run('help all');
     const [, commands = ''] = /^Start:\n([^]*?)\nExit codes\n/m.exec(help) ?? [];
     const names = [...commands.matchAll(/^ {2}([a-z-]+)/gm)].map(([, name]) => name);
-    const known = table === LOADING ? PURE : { ...table, ...WITHOUT_PEER };
+    const known = { ...table, ...WITHOUT_PEER };
     expect(new Set(Object.keys(known))).toEqual(new Set(names));
   });
 

@@ -5,7 +5,6 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, jest, test } from '@jest/globals';
-import { nodeBinary } from '../node-binaries.ts';
 import { hasPython } from '../python.ts';
 import { newUser, type User } from './installed.ts';
 import { nightlyTest } from '../tiered-test.ts';
@@ -42,8 +41,8 @@ beforeAll(async () => {
   }
 });
 
-function run(host: string, peer: string, words: string, node = process.execPath): Ended {
-  const program = `"${node}" ../node_modules/raft-sim/dist/cli/main.js`;
+function run(host: string, peer: string, words: string): Ended {
+  const program = 'node ../node_modules/raft-sim/dist/cli/main.js';
   const folder = join(user.folder, host);
   const { status, stdout, stderr } = user.run(`${program} ${words} --peer '../${peer}'`, folder);
   return [status, stdout + stderr];
@@ -63,7 +62,7 @@ test('a page takes a WebAssembly peer along', () => {
   ]);
 });
 
-nightlyTest.each(HOSTS)('$host: its failure is one on every Node, and opens', (subject) => {
+nightlyTest.each(HOSTS)('$host: its failure replays and opens', (subject) => {
   const { host, peer, property } = subject;
   const folder = join(user.folder, host);
   const file = join(
@@ -72,15 +71,11 @@ nightlyTest.each(HOSTS)('$host: its failure is one on every Node, and opens', (s
   );
   const broken = expect.stringContaining(`VIOLATION of ${property}`);
 
-  for (const major of ['20', '22', '24']) {
-    const node = nodeBinary(major);
-    if (node === null) continue;
-    // The hash is among what the file recorded.
-    expect(run(host, peer, `replay ${file}`, node)).toEqual([
-      1,
-      expect.stringContaining('reproduced: the same'),
-    ]);
-  }
+  // The hash is among what the file recorded.
+  expect(run(host, peer, `replay ${file}`)).toEqual([
+    1,
+    expect.stringContaining('reproduced: the same'),
+  ]);
 
   expect(run(host, peer, `shrink ${file} --output small.json`)).toEqual([0, broken]);
   const { decisions } = JSON.parse(readFileSync(join(folder, 'small.json'), 'utf8')) as {

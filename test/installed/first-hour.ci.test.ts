@@ -10,8 +10,6 @@ jest.setTimeout(600_000);
 let user: User;
 let folder: string;
 
-const NODE_24 = 'npx --offline -y -p node@24 --';
-
 beforeAll(async () => {
   user = await newUser();
   ({ folder } = user);
@@ -51,7 +49,7 @@ test('fuzz() in a script names the function that acted', () => {
   const script = `import { fuzz } from 'raft-sim'; import { raft } from './peer.ts';
     console.log(fuzz(raft).summary);`;
   writeFileSync(join(folder, 'script.mjs'), script);
-  expect(user.succeed(`${NODE_24} node script.mjs`)).toMatch(/ vote raft\.ts:\d+/);
+  expect(user.succeed('node script.mjs')).toMatch(/ vote raft\.ts:\d+/);
 });
 
 nightlyTest('the skeleton of the lab compiles, and fails the lab until it is written', () => {

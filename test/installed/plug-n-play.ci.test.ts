@@ -1,10 +1,9 @@
 /** New projects pass their type check under Yarn's Plug'n'Play, although `init` ran before Yarn did. */
 import { copyFileSync, existsSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { TEMPLATES } from '../../cli/commands/init/templates.ts';
 import { run } from '../command-line.ts';
-import { nodeBinary } from '../node-binaries.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading, tierOf } from '../tier.ts';
 import { writeFiles } from '../write-files.ts';
@@ -18,9 +17,6 @@ test.each(leading(TEMPLATES, 0, 1))('%s', async (kind) => {
   const devDependencies = { 'raft-sim': 'file:./raft-sim.tgz' };
   const files = { 'package.json': { devDependencies }, 'yarn.lock': '' };
   const user = new User(writeFiles(temporaryFolder(), files));
-  const node = nodeBinary('24');
-  if (node === null) throw new Error('run `npx -y -p node@24 node --version` first');
-  user.env['PATH'] = [dirname(node), process.env['PATH']].join(delimiter);
   // Yarn leaves a cache in the temporary folder.
   user.env['TMPDIR'] = temporaryFolder();
   user.env['YARN_NPM_REGISTRY_SERVER'] = user.succeed('npm config get registry').trim();

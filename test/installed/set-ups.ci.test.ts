@@ -1,9 +1,8 @@
 /** From `init pure` to a repaired peer, with the packed package in the tools that users have. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { copyFileSync, readFileSync } from 'node:fs';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { nodeBinary } from '../node-binaries.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading, tierOf } from '../tier.ts';
 import { writeFiles } from '../write-files.ts';
@@ -42,9 +41,7 @@ async function prepare(setUp: SetUp): Promise<void> {
     manager === 'wine'
       ? new WindowsUser(join(home, 'drive_c/project'))
       : new User(temporaryFolder());
-  const node = setUp.keepsNode === true ? process.execPath : nodeBinary('24');
-  if (node === null) throw new Error('run `npx -y -p node@24 node --version` first');
-  const path = [join(home, 'node_modules/.bin'), dirname(node), process.env['PATH']];
+  const path = [join(home, 'node_modules/.bin'), process.env['PATH']];
   // The runners leave their caches in the temporary folder.
   Object.assign(user.env, { PATH: path.join(delimiter), TMPDIR: scratch, WINEPREFIX: home });
   const devDependencies = { ...packages, 'raft-sim': 'file:./raft-sim.tgz' };

@@ -9,10 +9,8 @@ export interface SetUp {
   /** Further members of package.json. */
   readonly manifest?: object;
   readonly files?: Files;
-  /** The packages whose programs are on the PATH, besides Node 24. */
+  /** The packages whose programs are on the PATH. */
   readonly tools?: Readonly<Record<string, string>>;
-  /** Whether to keep the Node that runs this test. */
-  readonly keepsNode?: boolean;
   readonly manager?: 'pnpm' | 'yarn' | 'wine';
   /** The file in which `init` must write the property. The default is `raft.test.ts`. */
   readonly property?: string;
@@ -28,10 +26,8 @@ export interface SetUp {
 
 const PINNED: Readonly<Record<string, string>> = {
   ...JSON.parse(readFileSync('package.json', 'utf8')).devDependencies,
-  '@types/node': '26.6.12',
   pnpm: '12.31.0',
   'ts-jest': '29.4.15',
-  vitest: '5.1.2',
 };
 
 const isNightly = tierOf() === 'nightly';
@@ -96,7 +92,6 @@ export const EACH_PUSH: readonly SetUp[] = [
   {
     name: 'ts-jest with aliases',
     packages: TS_JEST,
-    keepsNode: true,
     manifest: { scripts: { test: 'jest', build: 'tsc' } },
     files: {
       ...SOURCES,
@@ -137,7 +132,6 @@ export const NIGHTLY: readonly SetUp[] = [
   {
     name: 'Jest 29 in CommonJS',
     packages: { ...JEST, ...JEST_29, ...FAST_CHECK_4 },
-    keepsNode: true,
     manifest: { type: 'commonjs' },
     peer: 'raft.mts',
   },

@@ -51,7 +51,12 @@ export async function instrument(paths: readonly string[]): Promise<Instrumented
     content: inBlocks(readFileSync(name)),
     mutate: true,
   }));
-  const options = { excludedMutations: UNUSED_OPERATORS, ignorers: [], plugins: null };
+  const options = {
+    excludedMutations: UNUSED_OPERATORS,
+    ignorers: [],
+    plugins: null,
+    legacyDecorators: false,
+  };
   const made = await new Instrumenter(silent as never).instrument(files, options);
   const linesOf = new Map(files.map(({ name, content }) => [name, content.split('\n')]));
   const seen = new Map<string, number>();

@@ -71,7 +71,7 @@ const SPECS = {
     ],
   },
   'lab-go': {
-    summary: 'a skeleton for the same lab in Go. Needs Go 1.24 or later.',
+    summary: 'a skeleton for the same lab in Go. Needs Go 1.27 or later.',
     needsGo: true,
     scripts: { simulate: 'raft-sim lab --seeds 1..5' },
     firstCommands: ['# Fails until you write leader election', 'npx --no -- raft-sim lab 3A'],
@@ -90,7 +90,7 @@ const SPECS = {
   },
   hashicorp: {
     summary:
-      'a small store on hashicorp/raft, to replace with your application, and the library itself, in the version or fork that your Go module requires. Needs Go 1.24 or later.',
+      'a small store on hashicorp/raft, to replace with your application, and the library itself, in the version or fork that your Go module requires. Needs Go 1.27 or later.',
     needsGo: true,
     goModule: 'go-modules/hashicorp',
     scripts: {

@@ -13,7 +13,7 @@ export interface Workflow {
 const SETUP_GO = `
       - uses: actions/setup-go@v7
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache: false`;
 
 /**
@@ -61,7 +61,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24${needsGo ? SETUP_GO : ''}
+          node-version: 26${needsGo ? SETUP_GO : ''}
       # package.json must take raft-sim from a file that is committed, or from a URL.
 ${commands.map((command) => `      - run: ${command}`).join('\n')}
       # The runs that failed, for \`replay\`, \`shrink\` and \`step\`.

@@ -101,7 +101,7 @@ describe('an edit keeps the rest of a file', () => {
       '>},',
       '>"type": "module",',
       '>"devDependencies": {',
-      '>>"@types/node": "^24.0.0",',
+      '>>"@types/node": "^26.0.0",',
       '>>"tsx": "^4.20.0",',
       '>>"typescript": "^7.0.0"',
     ];

@@ -1,5 +1,5 @@
 // `npm test`: runs every test of the simulator in this project, including saved regressions.
-// On Node 20, `node --test` neither finds nor loads TypeScript files by itself.
+// Node runs only a subset of TypeScript by itself, so tsx loads the tests.
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 module raftsim.example/project
 
-go 1.24
+go 1.27
 
 require github.com/hashicorp/raft v1.7.3
 
