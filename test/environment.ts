@@ -12,8 +12,8 @@ import { tierFor } from './tier.ts';
 /** tsx's cache of transpiled sources, which all test files share. */
 const TSX_CACHE = `tsx-${process.geteuid?.() ?? ''}`;
 
-/** Projects that tests install may have another version of tsx, with another name for its cache. */
-const ANY_TSX_CACHE = /^tsx-(?:cache-)?\d*$/;
+/** These are the caches of npm and tsx. Projects that tests install may have another version of tsx, with another name for it. */
+const CACHES = /^(?:node-compile-cache|tsx-(?:cache-)?\d*)$/;
 
 export default class IsolatedEnvironment extends TestEnvironment {
   private readonly path: string;
@@ -59,7 +59,7 @@ export default class IsolatedEnvironment extends TestEnvironment {
     await super.teardown();
     if (this.outer === undefined) delete process.env['TMPDIR'];
     else process.env['TMPDIR'] = this.outer;
-    const left = readdirSync(this.folder).filter((name) => !ANY_TSX_CACHE.test(name));
+    const left = readdirSync(this.folder).filter((name) => !CACHES.test(name));
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
     if (left.length > 0 && this.hasLoaded && !this.failed) {
       throw new Error(`${this.path} leaves in the temporary folder: ${left.join(', ')}`);

@@ -1,4 +1,4 @@
-/** Node's cache of compiled modules, which exists from version 22 on. */
+/** Node's cache of compiled modules. */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import Module from 'node:module';
 import { isAbsolute, join } from 'node:path';

@@ -190,7 +190,11 @@ async function runInteractive(
   history: string | null,
 ): Promise<void> {
   let last = '';
+  // The input may end while some of its lines still wait.
+  let isClosed = false;
+  reader.once('close', () => (isClosed = true));
   const ask = (): void => {
+    if (isClosed) return;
     reader.setPrompt(stepper.prompt);
     reader.prompt();
   };

@@ -56,9 +56,10 @@ const DRIVER = `async (fs, Buffer, { root, form, calls }) => {
   fs.writeFileSync(root + '/a', 'some text');
   for (const [name, ...given] of [['open', { path: 'a' }, 'r+'], ...calls]) {
     const args = given.map(build), slot = given[0]?.slot;
-    // Node 20 mishandles these two: it loses the error, and it ignores the position.
-    if (form === 'callback' && name === 'readFile' && slot !== undefined && !isReadable(args[0])) continue;
-    if (form === 'promise' && typeof args[4] === 'bigint') continue;
+    // Node loses this error in one form, and meets it at another system call in the other.
+    if (form !== 'promise' && name === 'readFile' && slot !== undefined && !isReadable(args[0])) continue;
+    // Two errors apply here, and the kernel's version decides which comes first.
+    if (name === 'rename' && String(args[1]).endsWith('/') && String(args[0]).startsWith(args[1])) continue;
     // A handle in Node skips an empty write, even if it is not open for writing.
     if (form === 'promise' && name === 'write' && args[1].byteLength === 0) continue;
     try {
@@ -71,6 +72,8 @@ const DRIVER = `async (fs, Buffer, { root, form, calls }) => {
     } catch ({ code, errno, syscall, path, dest, message }) {
       // The system call at which rm fails differs between its forms in Node.
       if (name === 'rm' && code === 'ENOTDIR') syscall = undefined;
+      // Only some forms of readFile name the file in the error of a read.
+      if (name === 'readFile' && syscall === 'read') path = message = undefined;
       results.push([name, plain({ code, errno, syscall, path, dest, message: syscall && message })]);
     }
   }
@@ -168,6 +171,7 @@ const INVALID = [
   ['ftruncate', { slot: 0 }, '1'],
   ['ftruncate', { slot: 0 }, -1],
   ['rename', { path: 'a' }, null],
+  ['rmdir', { path: 'd' }, { recursive: true }],
   ['stat', ''],
   ['exists', null],
 ];
