@@ -377,7 +377,7 @@ else {
         runs
           .map((run) => new Steps(run, isForIdentity))
           .flatMap((steps) => steps.all.flatMap((step) => findDeviation(steps, step)?.kind ?? []));
-      expect(deviations(true)).toContain('obeyed-older-term');
+      expect(deviations(true)).toContain('appended-as-follower');
       expect(deviations(false)).toEqual([]);
     });
 
