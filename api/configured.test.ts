@@ -1,10 +1,11 @@
 /** @isolated */
 import { describe, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineConfig } from '../project/config/config.ts';
 import { raft } from '../raft/index.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { breach, invariant } from '../sim/index.ts';
+import { checkProperty } from '../test/check-property.ts';
 import { errorOf } from '../test/error-of.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { fuzz } from './fuzz.ts';
@@ -25,8 +26,8 @@ const nobodyLeads = (name = 'Nobody Leads') =>
 
 const mine = () => ({ ...raft, name: 'mine', options: { limit: { default: 1 } } });
 const CALM = { scenario: 'calm@uniform', servers: 1 };
-const firstOf = (tested, options = {}) =>
-  fc.sample(runs(tested, { ...CALM, failures: null, ...options }), 1)[0]!;
+const firstOf = async (tested, options = {}) =>
+  (await fc.sample(runs(tested, { ...CALM, failures: null, ...options }), { numRuns: 1 }))[0]!;
 const violated = ({ violation }) => violation?.property ?? null;
 
 describe.each([
@@ -41,25 +42,25 @@ describe.each([
   ['runs', firstOf],
   ['simulate', (tested, options) => simulate(tested, emptySchedule(), options)],
 ])('%s', (_, use) => {
-  test('checks the invariants of a configuration, and no other test does', () => {
+  test('checks the invariants of a configuration, and no other test does', async () => {
     const peer = mine();
     for (const name of ['A', 'A', 'B'])
-      expect(violated(use({ peer, invariants: [nobodyLeads(name)] }))).toBe(name);
-    expect(violated(use(peer))).toBeNull();
+      expect(violated(await use({ peer, invariants: [nobodyLeads(name)] }))).toBe(name);
+    expect(violated(await use(peer))).toBeNull();
   });
 
-  test('takes `without`, `with` and `options` from it, unless the test has its own', () => {
+  test('takes `without`, `with` and `options` from it, unless the test has its own', async () => {
     const config = { peer: mine(), invariants: [nobodyLeads()], without: ['Nobody Leads'] };
-    expect(violated(use(config))).toBeNull();
-    expect(violated(use(config, { without: [] }))).toBe('Nobody Leads');
-    const { schedule } = use(
+    expect(violated(await use(config))).toBeNull();
+    expect(violated(await use(config, { without: [] }))).toBe('Nobody Leads');
+    const { schedule } = await use(
       { ...config, options: { limit: 2 }, with: ['Commit Progress'] },
       { with: ['Nobody Leads'] },
     );
     expect(schedule.config).toMatchObject({ with: ['Nobody Leads'], options: { limit: 2 } });
   });
 
-  test('checks a bare peer against the configuration that was defined with it', () => {
+  test('checks a bare peer against the configuration that was defined with it', async () => {
     const peer = mine();
     defineConfig({
       peer,
@@ -67,7 +68,7 @@ describe.each([
       with: ['Commit Progress'],
       without: ['Vote Once'],
     });
-    const { violation, schedule } = use(peer);
+    const { violation, schedule } = await use(peer);
     expect([violation.property, schedule.config.with]).toEqual([
       'Nobody Leads',
       ['Commit Progress'],
@@ -75,21 +76,21 @@ describe.each([
   });
 });
 
-test('a bare peer skips an invariant that its configuration disables, and gets one that is added later', () => {
+test('a bare peer skips an invariant that its configuration disables, and gets one that is added later', async () => {
   const peer = mine();
   const given = { peer, invariants: [nobodyLeads()], without: ['Nobody Leads'] };
   defineConfig(given);
-  expect(violated(firstOf(peer))).toBeNull();
+  expect(violated(await firstOf(peer))).toBeNull();
   given.invariants.push(nobodyLeads('Later'));
   given.invariants = given.invariants.slice(1);
-  expect([defineConfig(given) === given, violated(firstOf(peer))]).toEqual([true, 'Later']);
+  expect([defineConfig(given) === given, violated(await firstOf(peer))]).toEqual([true, 'Later']);
 });
 
-test('two configurations may each make an invariant, and another peer may borrow their `without`', () => {
+test('two configurations may each make an invariant, and another peer may borrow their `without`', async () => {
   const peer = mine();
   const define = () => defineConfig({ peer, invariants: [nobodyLeads()], options: { limit: 2 } });
   const [{ without }] = [define(), define()];
-  expect([firstOf(peer), firstOf(raft, { without })].map(violated)).toEqual([
+  expect([await firstOf(peer), await firstOf(raft, { without })].map(violated)).toEqual([
     'Nobody Leads',
     'Nobody Leads',
   ]);
@@ -109,12 +110,13 @@ test("a scenario that brings a peer of its own gets the configuration's invarian
   expect(violated(run(config, { seed: 1, servers: 1 }))).toBe('Nobody Leads');
 });
 
-test('a failure is saved in the folder of the configuration, and retried from there', () => {
+test('a failure is saved in the folder of the configuration, and retried from there', async () => {
   const config = { peer: mine(), invariants: [nobodyLeads()], failures: temporaryFolder() };
-  const check = () => fc.check(fc.property(runs(config, CALM), expectSafe)).errorInstance.message;
-  expect(check()).not.toContain('--no-config');
+  const check = async () =>
+    (await checkProperty(fc.property(runs(config, CALM), expectSafe))).errorInstance.message;
+  expect(await check()).not.toContain('--no-config');
   expect(schedulesFrom(config.failures)).toHaveLength(1);
-  expect(check()).toContain('this failure was first found');
+  expect(await check()).toContain('this failure was first found');
 });
 
 test.each([
@@ -132,18 +134,18 @@ test.each([
 describe('a test that gives only `scenario` and `without` of its configuration', () => {
   const testOf = (peer, { without }) => firstOf(peer, { without });
 
-  test('gets the checks of that one, although another shares its peer', () => {
+  test('gets the checks of that one, although another shares its peer', async () => {
     const peer = mine();
     const strict = defineConfig({ peer, invariants: [nobodyLeads()] });
     const lenient = defineConfig({ peer, with: ['Commit Progress'] });
-    expect(violated(testOf(peer, strict))).toBe('Nobody Leads');
-    expect(testOf(peer, lenient)).toMatchObject({
+    expect(violated(await testOf(peer, strict))).toBe('Nobody Leads');
+    expect(await testOf(peer, lenient)).toMatchObject({
       violation: null,
       schedule: { config: { with: ['Commit Progress'] } },
     });
   });
 
-  test('gets them if the configuration has wrapped the peer, or has none', () => {
+  test('gets them if the configuration has wrapped the peer, or has none', async () => {
     const peer = mine();
     const invariants = [nobodyLeads()];
     const wrapped = withInvariant(peer, { name: 'Never', holds: () => false });
@@ -152,11 +154,9 @@ describe('a test that gives only `scenario` and `without` of its configuration',
       { invariants },
       { peer: wrapped },
     ];
-    expect(configs.map((each) => violated(testOf(peer, defineConfig(each))))).toEqual([
-      'Nobody Leads',
-      'Nobody Leads',
-      'Never',
-    ]);
+    const found = [];
+    for (const each of configs) found.push(violated(await testOf(peer, defineConfig(each))));
+    expect(found).toEqual(['Nobody Leads', 'Nobody Leads', 'Never']);
   });
 });
 
@@ -188,7 +188,7 @@ describe('the warning of a property', () => {
     const [chained, awaited] = [bare('c'), bare('d')];
     const chain = fc.nat().chain(() => runs(chained, CALM));
     expect(await warningsOf(() => assertOn(chain))).toHaveLength(1);
-    const property = fc.asyncProperty(runs(awaited, CALM), async (each) => expectSafe(each));
+    const property = fc.property(runs(awaited, CALM), async (each) => expectSafe(each));
     const texts = await warningsOf(() => fc.assert(property, { numRuns: 3 }));
     expect(texts).toEqual([
       expect.stringContaining('claims (needed by'),

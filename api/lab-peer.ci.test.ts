@@ -4,14 +4,15 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { projectWith } from '../test/linked-project.ts';
 
-const MAIN = `import fc from 'fast-check';
+const MAIN = `import * as fc from 'fast-check';
 import { fuzz, raft, run } from 'raft-sim';
 import { recordSchedule, runs } from 'raft-sim/property';
 import { loadLabPeer } from 'raft-sim/regression';
 const peer = await loadLabPeer('lab.ts');
 const { schedule, violation } = run(peer, { seed: 1 });
 recordSchedule('failures/old.json', peer, { ...schedule, scenario: 'adaptive-3' });
-const [generated, stored] = [null, 'failures'].map((failures) => fc.sample(runs(peer, { failures }), 1)[0]);
+const [generated] = await fc.sample(runs(peer, { failures: null }), { numRuns: 1 });
+const [stored] = await fc.sample(runs(peer, { failures: 'failures' }), { numRuns: 1 });
 console.log(JSON.stringify({
   run: schedule.scenario,
   wrapped: run({ ...peer }, { seed: 1 }).schedule.scenario,

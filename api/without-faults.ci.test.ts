@@ -4,6 +4,7 @@ import { beforeAll, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { ASYNC_CLASS, hostEdited } from '../host/class/testing.ts';
 import { runSchedule } from '../sim/run.ts';
+import { checkProperty } from '../test/check-property.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { fuzz } from './fuzz.ts';
 import { expectSafe, runs } from './property/index.ts';
@@ -44,9 +45,11 @@ test.each([{ servers: 1 }, { without: ['Liveness After Heal'] }])(
   },
 );
 
-test('runs() fails at its first run, and stores it', () => {
+test('runs() fails at its first run, and stores it', async () => {
   const failures = temporaryFolder();
-  const { numRuns, errorInstance } = fc.check(fc.property(runs(peer, { failures }), expectSafe));
+  const { numRuns, errorInstance } = await checkProperty(
+    fc.property(runs(peer, { failures }), expectSafe),
+  );
   expect(numRuns).toBe(1);
   expect(errorInstance.message).toMatch(/History of the stall[^]+campaign raft\.ts:\d+/);
   expect(errorInstance.message).toContain(SWALLOWED);

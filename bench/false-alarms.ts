@@ -28,7 +28,7 @@ const [
 ] = process.argv.slice(2);
 const showsLog = kind === 'shown';
 const isPure = kind === 'pure';
-const drawn = fc.sample<Task['choices']>(
+const drawn = await fc.sample<Task['choices']>(
   isPure ? anyPeer : anyClass.filter(({ disk }) => showsLog || disk !== 'files'),
   { seed: Number(seed), numRuns: Number(count) },
 );

@@ -36,7 +36,7 @@ const styles: Choices[] = [
   { ...PLAIN, order: 'memory-first', snapshotEvery: 4 },
   { ...eager, queue: 'timer' },
   { ...eager, queue: 'chain', leaderSends: 'at-once', api: 'execute' },
-  ...fc.sample(withStorage, { seed, numRuns: count }),
+  ...(await fc.sample(withStorage, { seed, numRuns: count })),
 ];
 
 const counts = { fail: 0, INCOMPLETE: 0, pass: 0 };

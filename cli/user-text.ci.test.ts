@@ -35,11 +35,11 @@ export default withInvariant({ ...raft, name: 'mine' }, { name, holds: (state) =
 
 test("a failed trial gives its error, and no warning of raft-sim's own variables", () => {
   const cwd = projectWith({
-    'main.mjs': `import fc from 'fast-check';
+    'main.mjs': `import * as fc from 'fast-check';
 import { createRaftPeer } from 'raft-sim';
 import { expectSafe, runs } from 'raft-sim/property';
 const anyRun = runs(createRaftPeer({ mayVoteFor: () => true }), { peerModule: 'missing.mjs', failures: null });
-console.log(fc.check(fc.property(anyRun, expectSafe), { seed: 1 }).errorInstance.message);`,
+await fc.assert(fc.property(anyRun, expectSafe), { seed: 1 }).catch(({ cause }) => console.log(cause.message));`,
   });
   const text = execFileSync(process.execPath, ['main.mjs'], {
     cwd,

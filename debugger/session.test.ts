@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runToEnd } from '../sim/run.ts';
 import { parseScheduleFile, printScheduleFile } from '../sim/schedule/file/schedule-file.ts';
 import { fileOfRun, recordRun } from '../project/files/recorded-run.ts';
@@ -32,8 +32,8 @@ describe.each(sessions)('session properties: $name', ({ session, peer, schedule 
     expect(recording.length).toBeGreaterThan(50);
   });
 
-  test('n steps forward and n steps back return to the same position', () => {
-    fc.assert(
+  test('n steps forward and n steps back return to the same position', async () => {
+    await fc.assert(
       fc.property(position, fc.nat({ max: 500 }), (at, by) => {
         session.seek(at);
         const there = session.step(by);
@@ -43,8 +43,8 @@ describe.each(sessions)('session properties: $name', ({ session, peer, schedule 
     );
   });
 
-  test('going to a position is the same as running up to it', () => {
-    fc.assert(
+  test('going to a position is the same as running up to it', async () => {
+    await fc.assert(
       fc.property(position, position, (first, second) => {
         for (const at of [first, second]) {
           const world = recording.worldAt(at);
@@ -62,8 +62,8 @@ describe.each(sessions)('session properties: $name', ({ session, peer, schedule 
     );
   });
 
-  test('stepping one server moves between its events in both directions', () => {
-    fc.assert(
+  test('stepping one server moves between its events in both directions', async () => {
+    await fc.assert(
       fc.property(position, fc.integer({ min: 1, max: recording.size }), (at, node) => {
         session.seek(at);
         const history = recording.historyOf(node);
@@ -77,12 +77,12 @@ describe.each(sessions)('session properties: $name', ({ session, peer, schedule 
     );
   });
 
-  test('a predicate stops at the next event at which it holds, in both directions', () => {
+  test('a predicate stops at the next event at which it holds, in both directions', async () => {
     const wanted = predicate(session, 'deliver n2 || crash');
     const matching = recording.events
       .filter(({ name, node }) => (name === 'deliver' && node === 2) || name === 'crash')
       .map(({ number }) => number);
-    fc.assert(
+    await fc.assert(
       fc.property(position, (at) => {
         const next = matching.find((number) => number > at);
         session.seek(at);
@@ -136,12 +136,12 @@ function possible(session: Session, make: () => Line): ReturnType<typeof make> |
 describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
   nightlyTest(
     'a branch leaves its parent unchanged, shares its history, and replays from a file',
-    () => {
+    async () => {
       const { recording } = session;
       const { hash } = recording.result;
       const hashes = recording.events.map((event) => event.hash);
       const moment = fc.nat({ max: recording.length });
-      fc.assert(
+      await fc.assert(
         fc.property(moment, turns(session), (at, turn) => {
           session.switchTo(0);
           session.seek(at);
@@ -171,10 +171,10 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
     },
   );
 
-  ciTest('choosing the default next event changes only the time', () => {
+  ciTest('choosing the default next event changes only the time', async () => {
     session.switchTo(0);
     const { recording } = session;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat({ max: recording.length - 1 }), (at) => {
         session.switchTo(0);
         session.seek(at);
@@ -194,9 +194,9 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
     );
   });
 
-  ciTest('every listed choice can be chosen', () => {
+  ciTest('every listed choice can be chosen', async () => {
     const { recording } = session;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat({ max: recording.length - 1 }), fc.nat(), (at, which) => {
         session.switchTo(0);
         session.seek(at);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sized } from '../test/tier.ts';
 import { RaftSimError } from './errors.ts';
 import { JsonScanner, positionIn, type JsonLimits } from './json-scanner.ts';
@@ -84,9 +84,9 @@ const json = fc
   .tuple(fc.jsonValue({ maxDepth: 3 }), layout)
   .map(([value, space]) => JSON.stringify([value, { a: value }], null, space));
 
-test('accepts what JSON.parse accepts, after any edit', () => {
+test('accepts what JSON.parse accepts, after any edit', async () => {
   const sign = fc.constantFrom('', ...'{}[]",:\\-+.0e1tu \n\0');
-  fc.assert(
+  await fc.assert(
     fc.property(json, fc.nat(), fc.nat(2), sign, (text, place, cut, insert) => {
       expect(errorIn(text)).toBeNull();
       const at = place % text.length;
@@ -99,8 +99,8 @@ test('accepts what JSON.parse accepts, after any edit', () => {
   );
 });
 
-test('reports every proper prefix as truncated', () => {
-  fc.assert(
+test('reports every proper prefix as truncated', async () => {
+  await fc.assert(
     fc.property(json, fc.nat(), (text, place) => {
       expect(errorIn(text.slice(0, place % text.length))?.code).toBe('E_TRUNCATED');
     }),
@@ -108,7 +108,7 @@ test('reports every proper prefix as truncated', () => {
   );
 });
 
-test('finds a duplicate field, whichever objects came before', () => {
+test('finds a duplicate field, whichever objects came before', async () => {
   type Tree = readonly (readonly [string, Tree])[];
   const { tree } = fc.letrec<{ tree: Tree }>((tie) => ({
     tree: fc.oneof(
@@ -121,7 +121,7 @@ test('finds a duplicate field, whichever objects came before', () => {
     `{${fields.map(([name, value]) => `"${name}":${print(value)}`).join(',')}}`;
   const repeats = (fields: Tree): boolean =>
     new Map(fields).size < fields.length || fields.some(([, value]) => repeats(value));
-  fc.assert(
+  await fc.assert(
     fc.property(tree, (fields) => {
       expect(errorIn(print(fields))?.code).toBe(repeats(fields) ? 'E_KEY' : undefined);
     }),
@@ -129,8 +129,8 @@ test('finds a duplicate field, whichever objects came before', () => {
   );
 });
 
-test('gives the offsets of the items of a list', () => {
-  fc.assert(
+test('gives the offsets of the items of a list', async () => {
+  await fc.assert(
     fc.property(fc.array(json, { maxLength: 3 }), layout, (items, space) => {
       const text = `[${space}${items.join(`${space},${space}`)}${space}]`;
       const found: string[] = [];

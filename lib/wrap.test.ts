@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { wrap, wrapBelow, wrapRow } from './wrap.ts';
 
 const words = fc.array(fc.stringMatching(/^[a-z]{1,20}$/), { minLength: 1, maxLength: 40 });
 
-test('never breaks a word that fits, and loses no words', () => {
-  fc.assert(
+test('never breaks a word that fits, and loses no words', async () => {
+  await fc.assert(
     fc.property(words, fc.integer({ min: 70, max: 120 }), (given, width) => {
       const lines = wrap(given.join(' '), width);
       expect(lines.join(' ')).toBe(given.join(' '));
@@ -26,8 +26,8 @@ describe('a row', () => {
     ]);
   });
 
-  test('contains every word and fits the width', () => {
-    fc.assert(
+  test('contains every word and fits the width', async () => {
+    await fc.assert(
       fc.property(words, fc.integer({ min: 1, max: 40 }), (given, column) => {
         const lines = wrapRow('x'.repeat(column), given.join(' '));
         const text = lines.map((line, i) => (i === 0 ? line.slice(column) : line.trimStart()));
@@ -44,9 +44,9 @@ test('a word that is longer than a line, such as a path, gains no spaces', () =>
   expect(lines.map((line) => line.trim()).join('')).toBe(path);
 });
 
-test('a location is never cut, whatever precedes it', () => {
+test('a location is never cut, whatever precedes it', async () => {
   const [before, depth, width] = [fc.nat(40), fc.nat(20), fc.integer({ min: 30, max: 100 })];
-  fc.assert(
+  await fc.assert(
     fc.property(before, depth, width, (count, folders, columns) => {
       const location = `${'/folder'.repeat(folders)}/raft.ts:24:7`;
       const lines = wrapRow(

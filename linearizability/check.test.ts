@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sized } from '../test/tier.ts';
 import { check, LIMITS, partsOf } from './check.ts';
 import type { Model, Operation } from './model/operation.ts';
@@ -36,9 +36,9 @@ function isLinearizable(
 }
 
 describe('the verdict', () => {
-  ciTest('matches a brute-force search', () => {
+  ciTest('matches a brute-force search', async () => {
     let fitting = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(registerHistories, (history) => {
         const expected = checkByBruteForce(register, history);
         if (expected) fitting++;
@@ -52,9 +52,9 @@ describe('the verdict', () => {
 
   ciTest(
     'matches a brute-force search with timeouts, appends, refusals and any first value',
-    () => {
+    async () => {
       let fitting = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(nearlyLegalHistories(8), ({ initial, history }) => {
           const model = { ...register, initial };
           const expected = checkByBruteForce(model, history);
@@ -68,8 +68,8 @@ describe('the verdict', () => {
     },
   );
 
-  test('is the same without the pruning for registers, on longer histories', () => {
-    fc.assert(
+  test('is the same without the pruning for registers, on longer histories', async () => {
+    await fc.assert(
       fc.property(nearlyLegalHistories(20), ({ initial, history }) => {
         const model = { ...register, initial };
         return isLinearizable(model, history) === isLinearizable(opaque(model), history);
@@ -78,9 +78,9 @@ describe('the verdict', () => {
     );
   });
 
-  test('of a relaxed search is never a false alarm', () => {
+  test('of a relaxed search is never a false alarm', async () => {
     let refuted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(nearlyLegalHistories(8), ({ initial, history }) => {
         const model = { ...register, initial };
         const operations = partsOf(model, history)[0]?.operations ?? [];
@@ -98,10 +98,10 @@ describe('the verdict', () => {
     expect(refuted).toBeGreaterThan(RUNS.numRuns / 20);
   });
 
-  test('for a store, checked key by key in either order, matches a brute-force search of the whole', () => {
+  test('for a store, checked key by key in either order, matches a brute-force search of the whole', async () => {
     const numRuns = RUNS.numRuns / 10;
     let fitting = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(storeHistories, (history) => {
         const expected = checkByBruteForce(store, history);
         if (expected) fitting++;
@@ -115,9 +115,9 @@ describe('the verdict', () => {
     expect(fitting / numRuns).toBeLessThan(0.9);
   });
 
-  test('is the same on the fast path, where that applies', () => {
+  test('is the same on the fast path, where that applies', async () => {
     const verdicts = { true: 0, false: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(uniqueHistories, (history) => {
         const quick = register.judge!(history);
         if (quick === null) return false;
@@ -129,8 +129,8 @@ describe('the verdict', () => {
     expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(RUNS.numRuns / 20);
   });
 
-  test('does not depend on the order in which operations are listed, nor on the names of clients', () => {
-    fc.assert(
+  test('does not depend on the order in which operations are listed, nor on the names of clients', async () => {
+    await fc.assert(
       fc.property(registerHistories, (history) => {
         const other = history
           .toReversed()

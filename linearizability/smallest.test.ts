@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { drawLanes } from './lanes.ts';
 import type { Model, Operation } from './model/operation.ts';
 import { findReason } from './reason.ts';
@@ -43,9 +43,9 @@ test('reduces a long history with one stale read to the read and two writes', ()
   });
 });
 
-test('the reduced history is not linearizable in any order', () => {
+test('the reduced history is not linearizable in any order', async () => {
   const isWrong = (history: readonly Operation[]): boolean => !checkByBruteForce(model, history);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(registerHistories, textHistories).filter(isWrong), (history) => {
       const operations = history.toSorted((a, b) => a.began - b.began);
       const left = smallest(model, { name: '', operations });
@@ -54,8 +54,8 @@ test('the reduced history is not linearizable in any order', () => {
   );
 });
 
-test('reduces a valid history with one wrong response to that response', () => {
-  fc.assert(
+test('reduces a valid history with one wrong response to that response', async () => {
+  await fc.assert(
     fc.property(
       fc
         .oneof(registerHistories, textHistories)

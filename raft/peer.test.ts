@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Input } from '../contract/peer.ts';
 import {
   appendAccepted,
@@ -67,9 +67,9 @@ function kept(item: Input<RaftMessage>, state: RaftState): Input<RaftMessage> {
 }
 
 describe('a step', () => {
-  test('is a pure function: it does not mutate its arguments and is deterministic', () => {
+  test('is a pure function: it does not mutate its arguments and is deterministic', async () => {
     const config = deepFreeze(configOf(3));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(input, { maxLength: 60 }), (drawn) => {
         const states = [deepFreeze(raft.init(config, deepFreeze(diskWith([1, 1]))).state)];
         const before = [JSON.stringify(spelledOut(states[0]!))];

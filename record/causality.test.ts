@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { runSchedule } from '../sim/run.ts';
 import { withDecisions } from '../sim/to-decisions.ts';
@@ -38,8 +38,8 @@ function reachable(steps: readonly CausalStep[], from: number): Set<number> {
 }
 
 describe('the causal past', () => {
-  test('is the transitive closure of message delivery and per-server order', () => {
-    fc.assert(
+  test('is the transitive closure of message delivery and per-server order', async () => {
+    await fc.assert(
       fc.property(histories, (steps) => {
         const clocks = clocksOf(steps, SERVERS);
         steps.forEach((_, late) => {

@@ -2,7 +2,7 @@
  * Arbitrary text, including lone surrogates. Same as fast-check's `string({ unit: 'binary' })`, but without the second that
  * the latter spends in each suite on building its table of characters.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const UNIT = fc.integer({ min: 0, max: 0x10_ff_ff }).map((point) => String.fromCodePoint(point));
 

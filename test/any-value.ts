@@ -1,5 +1,5 @@
 /** Arbitraries of the values that the manual allows in states, messages, commands and answers. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const name = fc.oneof(
   fc.string({ maxLength: 3 }),

@@ -136,12 +136,12 @@ describe('a JavaScript debugger', () => {
 
   test('stops only in the stored failure of a property', async () => {
     symlinkSync(resolve('node_modules/fast-check'), join(cwd, 'node_modules/fast-check'));
-    const text = `import fc from 'fast-check';
+    const text = `import * as fc from 'fast-check';
       import { createRaftPeer } from 'raft-sim';
       import { expectSafe, runs } from 'raft-sim/property';
       const peer = createRaftPeer({ mayVoteFor() { debugger; return true; } });
       for (globalThis.attempt of ['generated', 'stored'])
-        fc.check(fc.property(runs(peer, { failures: 'own' }), expectSafe), { seed: 1 }).errorInstance.message;`;
+        await fc.assert(fc.property(runs(peer, { failures: 'own' }), expectSafe), { seed: 1 }).catch(({ cause }) => cause.message);`;
     writeFileSync(join(cwd, 'property.js'), text);
     const tool = await JsDebugger.attach((await start(BREAK, 'property.js')).url);
     await tool.stop();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sized } from './tier.ts';
 
 // Nearly every pass of a test's peer has gaps. A test of this warning replaces `emitWarning`, and so still sees it.
@@ -13,5 +13,5 @@ const seed = process.env['FC_SEED'] ?? '1';
 fc.configureGlobal({
   ...(seed === 'random' ? {} : { seed: Number(seed) }),
   numRuns: Number(process.env['FC_RUNS'] ?? sized({ check: 30, nightly: 1_000 })),
-  includeErrorInReport: true,
 });
+fc.installGlobalPlugin(fc.defaultReporter({ includeErrorInReport: true }));

@@ -1,6 +1,6 @@
 /** The built-in Raft on the scripted cluster, which checks every invariant after each action. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { Cluster } from './index.ts';
@@ -100,7 +100,7 @@ function perform(cluster: RaftCluster, [kind, choice]: readonly [string, number]
 }
 
 describe('after lost, duplicated and late messages, crashes and compaction', () => {
-  test.each(leading([2, 3, 5], 1, 2))('%i servers converge', (size) => {
+  test.each(leading([2, 3, 5], 1, 2))('%i servers converge', async (size) => {
     const moves = fc.array(move, { minLength: 100, maxLength: 400, size: 'max' });
     const property = fc.property(moves, (script) => {
       const cluster = newCluster(size);
@@ -120,6 +120,6 @@ describe('after lost, duplicated and late messages, crashes and compaction', () 
         expect(applied(cluster, server).at(-1)).toBe('last');
       }
     });
-    fc.assert(property, { numRuns: sized({ check: 2, ci: 30, nightly: 300 }) });
+    await fc.assert(property, { numRuns: sized({ check: 2, ci: 30, nightly: 300 }) });
   });
 });

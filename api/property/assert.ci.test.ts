@@ -1,9 +1,10 @@
 /** Schedules in fast-check: reports, replays, examples. */
 import { join } from 'node:path';
-import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
 import { doubleVote } from '../../scenarios/bugs/votes.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { checkProperty } from '../../test/check-property.ts';
 import { emptySchedule } from './schedules/empty.ts';
 import { expectSafe } from './expect-safe.ts';
 import { summariseSchedule, type SafetyViolation } from './failure.ts';
@@ -18,7 +19,7 @@ const SHORT = schedules({ heal: false, durationUs: { max: 2_000_000 }, clients: 
 const failures = temporaryFolder();
 
 /** The property, and all schedules it was called with. */
-function votes(): { readonly asked: Schedule[]; readonly property: fc.IProperty<[Schedule]> } {
+function votes(): { readonly asked: Schedule[]; readonly property: fc.Property<[Schedule]> } {
   const asked: Schedule[] = [];
   const property = fc.property(SHORT, (schedule) => {
     asked.push(schedule);
@@ -27,61 +28,65 @@ function votes(): { readonly asked: Schedule[]; readonly property: fc.IProperty<
   return { asked, property };
 }
 
-const FAILED = fc.check(votes().property, { seed: 3, numRuns: 1_000 });
-const [SHRUNK] = FAILED.counterexample!;
+let failed: fc.RunDetails<[Schedule]>;
+let shrunk: Schedule;
 
-function messageOf(run: () => void): string {
+beforeAll(async () => {
+  failed = await checkProperty(votes().property, { seed: 3, numRuns: 1_000 });
+  [shrunk] = failed.counterexample!;
+});
+
+/** The error of `fc.assert` with only the given reporter. */
+async function errorWith(options: fc.DefaultReporterOptions): Promise<Error> {
+  const plugins = [fc.defaultReporter(options)];
   try {
-    run();
+    await fc.assert(votes().property, { seed: 3, numRuns: 1_000, noGlobalPlugins: true, plugins });
   } catch (error) {
-    return String(error);
+    return error as Error;
   }
   throw new Error('nothing was thrown');
 }
 
 describe('a failure', () => {
-  test('is reported with the counterexample of the simplest schedule that fails', () => {
-    expect(FAILED.numShrinks).toBeGreaterThan(0);
-    const error = FAILED.errorInstance as SafetyViolation;
-    expect(error.schedule).toEqual(SHRUNK);
-    const report = messageOf(() => {
-      fc.assert(votes().property, { seed: 3, numRuns: 1_000, includeErrorInReport: true });
-    });
+  test('is reported with the counterexample of the simplest schedule that fails', async () => {
+    expect(failed.numShrinks).toBeGreaterThan(0);
+    const error = failed.errorInstance as SafetyViolation;
+    expect(error.schedule).toEqual(shrunk);
+    const { message: report } = await errorWith({ includeErrorInReport: true });
     expect(report).toContain(error.message);
-    expect(report).toContain(`Counterexample: [${summariseSchedule(SHRUNK)}]`);
-    expect(report).toContain(`path: "${FAILED.counterexamplePath}"`);
+    expect(report).toContain(`Counterexample: [${summariseSchedule(shrunk)}]`);
+    expect(report).toContain(`path: "${failed.counterexamplePath}"`);
   });
 
-  test('without includeErrorInReport is the cause of the error, which Jest and Vitest print', () => {
-    let cause: unknown = null;
-    try {
-      fc.assert(votes().property, { seed: 3, numRuns: 1_000, includeErrorInReport: false });
-    } catch (error) {
-      ({ cause } = error as Error);
-    }
-    expect(String(cause)).toContain((FAILED.errorInstance as Error).message);
+  test('without includeErrorInReport is the cause of the error, which Jest and Vitest print', async () => {
+    const { cause } = await errorWith({ includeErrorInReport: false });
+    expect(String(cause)).toContain((failed.errorInstance as Error).message);
   });
 
-  test('comes first when it is run again with its seed and path', () => {
+  test('comes first when it is run again with its seed and path', async () => {
     const { asked, property } = votes();
-    const { counterexamplePath: path } = FAILED;
-    const again = fc.check(property, { seed: 3, path: path!, endOnFailure: true });
-    expect(asked).toEqual([SHRUNK]);
-    expect(again.counterexample).toEqual([SHRUNK]);
+    const { counterexamplePath: path } = failed;
+    const again = await checkProperty(property, { seed: 3, path: path!, endOnFailure: true });
+    expect(asked).toEqual([shrunk]);
+    expect(again.counterexample).toEqual([shrunk]);
   });
 });
 
 describe('recorded schedules as examples', () => {
   const directory = temporaryFolder();
-  recordSchedule(join(directory, '1-calm.json'), doubleVote, emptySchedule());
-  recordSchedule(join(directory, '2-votes.json'), doubleVote, SHRUNK);
-  const examples = schedulesFrom(directory).map((schedule): [Schedule] => [schedule]);
+  let examples: [Schedule][];
 
-  test('run before anything is generated', () => {
+  beforeAll(() => {
+    recordSchedule(join(directory, '1-calm.json'), doubleVote, emptySchedule());
+    recordSchedule(join(directory, '2-votes.json'), doubleVote, shrunk);
+    examples = schedulesFrom(directory).map((schedule) => [schedule]);
+  });
+
+  test('run before anything is generated', async () => {
     const { asked, property } = votes();
-    const result = fc.check(property, { examples, seed: 1 });
+    const result = await checkProperty(property, { examples, seed: 1 });
     expect(asked.slice(0, 2)).toEqual(
-      [emptySchedule(), { ...SHRUNK, strict: true }].map((each) => ({
+      [emptySchedule(), { ...shrunk, strict: true }].map((each) => ({
         ...each,
         scenario: 'canary',
       })),
@@ -89,11 +94,11 @@ describe('recorded schedules as examples', () => {
     expect(result).toMatchObject({ failed: true, numRuns: 2 });
   });
 
-  test('replay by seed and path, and shrink', () => {
-    const first = fc.check(votes().property, { examples, seed: 1 });
+  test('replay by seed and path, and shrink', async () => {
+    const first = await checkProperty(votes().property, { examples, seed: 1 });
     expect(first.counterexamplePath).toMatch(/^1(:|$)/);
     const { asked, property } = votes();
-    fc.check(property, {
+    await checkProperty(property, {
       examples,
       seed: 1,
       path: first.counterexamplePath!,
@@ -102,11 +107,15 @@ describe('recorded schedules as examples', () => {
     expect(asked).toEqual(first.counterexample);
   });
 
-  test('replay what was generated after them', () => {
+  test('replay what was generated after them', async () => {
     const [calm] = examples;
-    const first = fc.check(votes().property, { examples: [calm!], seed: 3, numRuns: 1_000 });
+    const first = await checkProperty(votes().property, {
+      examples: [calm!],
+      seed: 3,
+      numRuns: 1_000,
+    });
     const { asked, property } = votes();
-    fc.check(property, {
+    await checkProperty(property, {
       examples: [calm!],
       seed: 3,
       path: first.counterexamplePath!,

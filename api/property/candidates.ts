@@ -1,3 +1,4 @@
+/// <reference lib="es2025.iterator" />
 import * as fc from 'fast-check';
 import { unobserved } from '../../sim/peer/printing.ts';
 
@@ -6,7 +7,7 @@ import { unobserved } from '../../sim/peer/printing.ts';
  * Version 5 has no such class, and expects an iterator with the standard helpers. Finding a candidate
  * may run the peer, which must not print.
  */
-export function candidates<T>(...parts: readonly Iterable<T>[]): fc.Stream<T> {
+export function candidates<T>(...parts: readonly Iterable<T>[]): IteratorObject<T> {
   const all = (function* () {
     for (const part of parts) {
       const iterator = part[Symbol.iterator]();
@@ -14,6 +15,6 @@ export function candidates<T>(...parts: readonly Iterable<T>[]): fc.Stream<T> {
       for (let next = advance(); next.done !== true; next = advance()) yield next.value;
     }
   })();
-  const { Stream } = fc as Partial<typeof fc>;
-  return Stream === undefined ? (all as unknown as fc.Stream<T>) : new Stream(all);
+  const { Stream } = fc as { readonly Stream?: new (values: Iterator<T>) => IteratorObject<T> };
+  return Stream === undefined ? all : new Stream(all);
 }

@@ -13,14 +13,14 @@ export const faulty = createRaftPeer({ mayVoteFor: () => true });
 export const correct = createRaftPeer({});`,
   'raft-sim.config.mjs': `import * as peers from './peer.mjs';
 export default { peer: peers[process.env.CONFIGURED] };`,
-  'main.mjs': `import fc from 'fast-check';
+  'main.mjs': `import * as fc from 'fast-check';
 import { expectSafe, runs } from 'raft-sim/property';
 import { faulty } from './peer.mjs';
 for (const [peerModule, configured] of JSON.parse(process.argv[2])) {
   process.env.CONFIGURED = configured;
   const anyRun = runs(faulty, { peerModule: peerModule ?? undefined, failures: null });
-  const { errorInstance } = fc.check(fc.property(anyRun, expectSafe), { seed: 1 });
-  console.log(/ replay adaptive-5:\\d+(.*)/.exec(errorInstance.message)[1], ...(/E_[A-Z]+/.exec(errorInstance.message) ?? []));
+  const { cause } = await fc.assert(fc.property(anyRun, expectSafe), { seed: 1 }).catch((error) => error);
+  console.log(/ replay adaptive-5:\\d+(.*)/.exec(cause.message)[1], ...(/E_[A-Z]+/.exec(cause.message) ?? []));
 }`,
 };
 
@@ -42,10 +42,10 @@ const peerWith = (rules) => `import { createRaftPeer } from 'raft-sim';
 export const mine = { ...createRaftPeer({ ${rules} }), name: 'mine' };`;
 const FAULTY = peerWith('mayVoteFor: () => true');
 
-const testWith = (options) => `import fc from 'fast-check';
+const testWith = (options) => `import * as fc from 'fast-check';
 import { expectSafe, runs } from 'raft-sim/property';
 import { mine } from '../peer.mjs';
-fc.assert(fc.property(runs(mine, ${JSON.stringify(options)}), expectSafe), { seed: 1 });`;
+await fc.assert(fc.property(runs(mine, ${JSON.stringify(options)}), expectSafe), { seed: 1 });`;
 
 const MAIN = 'node_modules/raft-sim/dist/cli/main.js';
 

@@ -1,6 +1,7 @@
 import { expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createRaftPeer, raft } from '../../raft/index.ts';
+import { checkProperty } from '../../test/check-property.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { expectSafe } from './expect-safe.ts';
 import { runForTest } from './failure.ts';
@@ -22,9 +23,9 @@ const FORMS = {
   unbiased: (mute) => fc.noBias(FORMS.options(mute)),
 };
 
-function verdictOf(arbitrary, numRuns, seed = 1) {
+async function verdictOf(arbitrary, numRuns, seed = 1) {
   try {
-    fc.assert(fc.property(arbitrary, expectSafe), { seed, numRuns });
+    await fc.assert(fc.property(arbitrary, expectSafe), { seed, numRuns });
     return 'pass';
   } catch (error) {
     return error.name;
@@ -43,9 +44,9 @@ const ORDERS = [
 
 test.each(leading(ORDERS, 2))(
   'the progress of a property (%s, %i runs) does not excuse the next (%s, %i runs)',
-  (healthy, before, mute, after) => {
-    expect(verdictOf(FORMS[healthy](false), before)).toBe('pass');
-    expect(verdictOf(FORMS[mute](true), after, 2)).toBe('NothingProven');
+  async (healthy, before, mute, after) => {
+    expect(await verdictOf(FORMS[healthy](false), before)).toBe('pass');
+    expect(await verdictOf(FORMS[mute](true), after, 2)).toBe('NothingProven');
   },
 );
 
@@ -61,44 +62,52 @@ const COMPOSITIONS = {
 
 test.each(leading(Object.keys(COMPOSITIONS), 2))(
   'only a peer without a leader proves nothing: %s',
-  (name) => {
+  async (name) => {
     for (let seed = 1; seed <= sized({ check: 1, ci: 2, nightly: 20 }); seed++) {
-      const verdicts = [false, true].map((mute) => verdictOf(COMPOSITIONS[name](mute), 10, seed));
+      const verdictIf = (mute) => verdictOf(COMPOSITIONS[name](mute), 10, seed);
+      const verdicts = [await verdictIf(false), await verdictIf(true)];
       expect(verdicts).toEqual(['pass', 'NothingProven']);
     }
   },
 );
 
-test('an arbitrary that has made progress does not excuse its next property', () => {
+test('an arbitrary that has made progress does not excuse its next property', async () => {
   const step = jest.fn(raft.step);
   const arbitrary = runs({ ...raft, step }, SETTINGS);
-  expect(verdictOf(arbitrary, 2)).toBe('pass');
+  expect(await verdictOf(arbitrary, 2)).toBe('pass');
   step.mockImplementation((_config, state) => ({ state, effects: [] }));
-  expect(verdictOf(arbitrary, 10)).toBe('NothingProven');
+  expect(await verdictOf(arbitrary, 10)).toBe('NothingProven');
 });
 
 test.each([
   ['pass', raft.step],
   ['violation', () => null],
-])('after ten idle runs, the further runs of the current peer decide: %s', (verdict, step) => {
-  expect(verdictOf(FORMS.fixed(false), 2)).toBe('pass');
-  expect(verdictOf(FORMS.options(true), 9)).toBe('pass');
-  // This peer is idle only in the run of one seed, which it knows by its configuration.
-  let idle;
-  const unlucky = {
-    ...raft,
-    step(config, state, input) {
-      const settings = JSON.stringify({ ...config, id: 0 });
-      return (idle ??= settings) === settings ? { state, effects: [] } : step(config, state, input);
-    },
-  };
-  expect(fc.sample(runs(unlucky, SETTINGS), { seed: 5, numRuns: 1 })[0].verdict).toBe(verdict);
-});
+])(
+  'after ten idle runs, the further runs of the current peer decide: %s',
+  async (verdict, step) => {
+    expect(await verdictOf(FORMS.fixed(false), 2)).toBe('pass');
+    expect(await verdictOf(FORMS.options(true), 9)).toBe('pass');
+    // This peer is idle only in the run of one seed, which it knows by its configuration.
+    let idle;
+    const unlucky = {
+      ...raft,
+      step(config, state, input) {
+        const settings = JSON.stringify({ ...config, id: 0 });
+        return (idle ??= settings) === settings
+          ? { state, effects: [] }
+          : step(config, state, input);
+      },
+    };
+    expect((await fc.sample(runs(unlucky, SETTINGS), { seed: 5, numRuns: 1 }))[0].verdict).toBe(
+      verdict,
+    );
+  },
+);
 
-test('a report that throws gives the violation and the error', () => {
+test('a report that throws gives the violation and the error', async () => {
   const faulty = createRaftPeer({ mayVoteFor: () => true });
   const property = fc.property(runs(faulty, { failures: null }), expectSafe);
-  const [{ schedule }] = fc.check(property, { seed: 1 }).counterexample;
+  const [{ schedule }] = (await checkProperty(property, { seed: 1 })).counterexample;
   const reporting = {
     save: () => () => ({ lines: [], target: null }),
     commands() {
@@ -109,7 +118,7 @@ test('a report that throws gives the violation and the error', () => {
   expect(() => expectSafe(run)).toThrow(/^Vote Once[^]+could not be made: .*no shell/);
 });
 
-test('only the first runs of a property are all repeated with frozen states', () => {
+test('only the first runs of a property are all repeated with frozen states', async () => {
   let isFrozen = false;
   const watched = {
     ...raft,
@@ -124,11 +133,11 @@ test('only the first runs of a property are all repeated with frozen states', ()
     frozen.push(isFrozen);
     isFrozen = false;
   });
-  fc.assert(property, { seed: 1, numRuns: 5 });
+  await fc.assert(property, { seed: 1, numRuns: 5 });
   expect(frozen).toEqual([true, true, true, false, false]);
 });
 
-test('a mutation is noticed in a chain that follows another', () => {
+test('a mutation is noticed in a chain that follows another', async () => {
   const mutating = {
     ...peer,
     step(config, state, input) {
@@ -138,7 +147,7 @@ test('a mutation is noticed in a chain that follows another', () => {
   };
   const chain = (limit) =>
     fc.nat().chain(() => runs(mutating, { ...SETTINGS, options: { limit } }));
-  expect(verdictOf(chain(0), 10)).toBe('pass');
-  const { errorInstance } = fc.check(fc.property(chain(1), expectSafe), { numRuns: 20 });
+  expect(await verdictOf(chain(0), 10)).toBe('pass');
+  const { errorInstance } = await checkProperty(fc.property(chain(1), expectSafe), { numRuns: 20 });
   expect(errorInstance.property).toBe('Peer Contract');
 });

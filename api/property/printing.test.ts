@@ -1,6 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createRaftPeer, raft } from '../../raft/index.ts';
+import { checkProperty } from '../../test/check-property.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { expectSafe, runs, schedules, simulate } from './index.ts';
@@ -19,9 +20,9 @@ function printing(peer, textOf) {
 }
 
 /** Returns what a failing property reports, and expects that it has printed nothing. */
-function reportOf(arbitrary, predicate = expectSafe) {
+async function reportOf(arbitrary, predicate = expectSafe) {
   const log = jest.spyOn(console, 'log').mockReturnValue();
-  const { errorInstance, counterexample } = fc.check(fc.property(arbitrary, predicate), {
+  const { errorInstance, counterexample } = await checkProperty(fc.property(arbitrary, predicate), {
     seed: 1,
   });
   const report = `${errorInstance?.message}\n${fc.stringify(counterexample)}`;
@@ -31,10 +32,11 @@ function reportOf(arbitrary, predicate = expectSafe) {
 
 afterEach(() => void jest.restoreAllMocks());
 
-test('only the counterexample prints, and the first command opens it', () => {
+test('only the counterexample prints, and the first command opens it', async () => {
   const peer = printing(votesTwice, ({ type }) => `\u001b${type}`);
   const options = { failures: temporaryFolder(), untested };
-  const [found, stored] = [0, 1].map(() => reportOf(runs(peer, options)));
+  const found = await reportOf(runs(peer, options));
+  const stored = await reportOf(runs(peer, options));
   for (const report of [found, stored]) {
     expect(/servers:\n([^]*?)\n\n/.exec(report)[1].split('\n')).toEqual([
       '  #0  n1 election timer fires: becomes candidate in term 1',
@@ -56,18 +58,20 @@ test('only the counterexample prints, and the first command opens it', () => {
   );
 });
 
-ciTest('a report shows a bounded part of what was printed, and counts the rest', () => {
+ciTest('a report shows a bounded part of what was printed, and counts the rest', async () => {
   const peer = printing(votesTwice, () => `${'line\n'.repeat(99)}${'x'.repeat(5000)}`);
-  const report = reportOf(runs(peer, { failures: null, untested }));
+  const report = await reportOf(runs(peer, { failures: null, untested }));
   expect(report.match(/logs:/g)).toHaveLength(30);
   expect(report).toContain('The peer printed 570 more lines');
   expect(report.length).toBeLessThan(4000);
 });
 
-ciTest('the runs that fast-check shrinks are silent too', () => {
+ciTest('the runs that fast-check shrinks are silent too', async () => {
   const [correct, faulty] = [raft, votesTwice].map((peer) => printing(peer, () => 'hello'));
   const isEarly = ({ views }) => views.every(({ term }) => term < 2);
-  expect(reportOf(runs(correct, { failures: null, untested }), isEarly)).toContain('logs: hello');
+  expect(await reportOf(runs(correct, { failures: null, untested }), isEarly)).toContain(
+    'logs: hello',
+  );
   const isSafe = (schedule) => expectSafe(simulate(faulty, schedule, { failures: null }));
-  expect(reportOf(schedules(), isSafe)).toContain('logs: hello');
+  expect(await reportOf(schedules(), isSafe)).toContain('logs: hello');
 });

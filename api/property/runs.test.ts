@@ -1,9 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Peer } from '../../contract/peer.ts';
 import { ASYNC_CLASS, EARLY, hostEdited } from '../../host/class/testing.ts';
 import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
+import { checkProperty, reportOf } from '../../test/check-property.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { tierOf } from '../../test/tier.ts';
@@ -31,14 +32,14 @@ function check(
   parameters: fc.Parameters<[SimulatedRun]> = {},
 ) {
   const property = fc.property(runs(peer, { failures: null, ...options }), predicate);
-  return fc.check(property, { seed: 1, numRuns: 40, ...parameters });
+  return checkProperty(property, { seed: 1, numRuns: 40, ...parameters });
 }
 
 const errorIn = ({ errorInstance }: { errorInstance: unknown }) => errorInstance as SafetyViolation;
 
 describe('runs', () => {
-  test('are those of fuzz and run for their seeds', () => {
-    const sample = fc.sample(runs(correct), { seed: 1, numRuns: 5 });
+  test('are those of fuzz and run for their seeds', async () => {
+    const sample = await fc.sample(runs(correct), { seed: 1, numRuns: 5 });
     const seeds = sample.map((each) => fc.stringify(each));
     expect(new Set(seeds).size).toBe(5);
     for (const seed of seeds) expect(seed).toMatch(/^adaptive-5:\d+$/);
@@ -48,22 +49,25 @@ describe('runs', () => {
     expect(fuzz(correct, { seeds }).events).toBe(sample.reduce((sum, it) => sum + it.events, 0));
   });
 
-  test('follow the options', () => {
+  test('follow the options', async () => {
     const options = { servers: 2, scenario: 'portfolio', without: ['Vote Once'] };
     const arbitrary = runs(modernRaft, { ...options, options: { preVote: true } });
-    expect(fc.sample(arbitrary, 1)[0]!.schedule).toMatchObject({
+    expect((await fc.sample(arbitrary, { numRuns: 1 }))[0]!.schedule).toMatchObject({
       scenario: 'portfolio',
       config: { peers: 2, without: ['Vote Once'], options: { preVote: true } },
     });
   });
 
-  test('have the default scenario of run and fuzz, which the lower numbers name too', () => {
-    const scenarios = [undefined, 'adaptive-1'].flatMap((scenario) => [
-      fc.sample(runs(correct, { scenario, servers: 1 }), 1)[0]!.schedule.scenario,
-      run(correct, { scenario, servers: 1, seed: 1 }).schedule.scenario,
-      run(correct, { scenario, servers: 1, seed: 'adaptive-5:1' }).schedule.scenario,
-      fuzz(votesTwice, { scenario, shrink: false }).failures[0]!.schedule.scenario,
-    ]);
+  test('have the default scenario of run and fuzz, which the lower numbers name too', async () => {
+    const scenarios = [];
+    for (const scenario of [undefined, 'adaptive-1'])
+      scenarios.push(
+        (await fc.sample(runs(correct, { scenario, servers: 1 }), { numRuns: 1 }))[0]!.schedule
+          .scenario,
+        run(correct, { scenario, servers: 1, seed: 1 }).schedule.scenario,
+        run(correct, { scenario, servers: 1, seed: 'adaptive-5:1' }).schedule.scenario,
+        fuzz(votesTwice, { scenario, shrink: false }).failures[0]!.schedule.scenario,
+      );
     expect(new Set(scenarios)).toEqual(new Set(['adaptive-5']));
   });
 
@@ -100,27 +104,28 @@ describe('a property of a faulty peer fails', () => {
     ['with an assertion on the history', (each) => each.history.length >= 0],
     ['with an assertion on a count', (each) => each.committed >= 0],
     ['with a precondition', (each) => fc.pre(each.recovery === 'recovered')],
-  ])('%s', (_, predicate) => {
-    expect(errorIn(check(votesTwice, predicate)).property).toBe('Vote Once');
+  ])('%s', async (_, predicate) => {
+    expect(errorIn(await check(votesTwice, predicate)).property).toBe('Vote Once');
   });
 
-  test('with the report in its counterexample, if it only returns false', () => {
+  test('with the report in its counterexample, if it only returns false', async () => {
     const failures = temporaryFolder();
-    const result = check(votesTwice, ({ violation }) => violation === null, { failures });
-    expect(fc.defaultReportMessage(result)).toMatch(/Vote Once[^]+ replay adaptive-5:\d+/);
+    const result = await check(votesTwice, ({ violation }) => violation === null, { failures });
+    expect(await reportOf(result)).toMatch(/Vote Once[^]+ replay adaptive-5:\d+/);
     expect(schedulesFrom(failures)[0]!.decisions).toHaveLength(3);
     expect(fc.stringify(result.counterexample)).toMatch(/^\[\S+property-\w+\.json\nVote Once/);
   });
 
   test.each([false, true])(
     'with one report in its message, if includeErrorInReport is %p',
-    (includeErrorInReport) => {
-      const result = check(votesTwice, expectSafe, {}, { includeErrorInReport });
-      expect(fc.defaultReportMessage(result).match(/ replay adaptive-5:\d+/g)).toHaveLength(1);
+    async (includeErrorInReport) => {
+      const result = await check(votesTwice, expectSafe);
+      const report = await reportOf(result, { includeErrorInReport });
+      expect(report.match(/ replay adaptive-5:\d+/g)).toHaveLength(1);
     },
   );
 
-  test('if the peer mutates its state, also in a second property', () => {
+  test('if the peer mutates its state, also in a second property', async () => {
     const mutating: Peer = {
       ...correct,
       step(config, state, input) {
@@ -129,14 +134,14 @@ describe('a property of a faulty peer fails', () => {
       },
     };
     for (const seed of [1, 2]) {
-      const result = check(mutating, expectSafe, {}, { seed, numRuns: 3 });
+      const result = await check(mutating, expectSafe, {}, { seed, numRuns: 3 });
       expect(errorIn(result).property).toBe('Peer Contract');
     }
   });
 
   ciTest(
     'without an option, if the peer labels a late snapshot with its last applied index',
-    () => {
+    async () => {
       const lateLabel: Peer = {
         ...correct,
         step(config, state, input) {
@@ -145,13 +150,13 @@ describe('a property of a faulty peer fails', () => {
           return correct.step(config, state, { ...input, index });
         },
       };
-      expect(errorIn(check(lateLabel, expectSafe, {}, { numRuns: 100 })).property).toBe(
+      expect(errorIn(await check(lateLabel, expectSafe, {}, { numRuns: 100 })).property).toBe(
         'Snapshot Truth',
       );
     },
   );
 
-  test('if the peer keeps state outside', () => {
+  test('if the peer keeps state outside', async () => {
     let calls = 0;
     const impure: Peer = {
       ...correct,
@@ -160,22 +165,22 @@ describe('a property of a faulty peer fails', () => {
           ? { state, effects: [] }
           : correct.step(config, state, input),
     };
-    expect(errorOf(() => check(impure, expectSafe)).code).toBe('E_NONDETERMINISM');
+    await expect(check(impure, expectSafe)).rejects.toMatchObject({ code: 'E_NONDETERMINISM' });
   });
 
-  ciTest('if no leader is ever elected, although recovery is not checked', () => {
+  ciTest('if no leader is ever elected, although recovery is not checked', async () => {
     const options = { without: ['Liveness After Heal'] };
-    expect(() => check(neverVotes, expectSafe, options)).toThrow(
+    await expect(check(neverVotes, expectSafe, options)).rejects.toThrow(
       expect.objectContaining({ name: 'NothingProven' }),
     );
-    expect(check(correct, expectSafe, options, { numRuns: 20 }).failed).toBe(false);
+    expect((await check(correct, expectSafe, options, { numRuns: 20 })).failed).toBe(false);
   });
 });
 
 describe('a violation', () => {
-  test('is saved whole at once, and shrunk when it is read', () => {
+  test('is saved whole at once, and shrunk when it is read', async () => {
     const failures = temporaryFolder();
-    const result = check(votesTwice, expectSafe, { failures, peerModule: 'mine.ts' });
+    const result = await check(votesTwice, expectSafe, { failures, peerModule: 'mine.ts' });
     const [whole] = schedulesFrom(failures);
     expect(whole!.decisions!.length).toBeGreaterThan(3);
     expect(simulate(votesTwice, whole!).violation?.property).toBe('Vote Once');
@@ -187,21 +192,21 @@ describe('a violation', () => {
     expect(errorIn(result).stack).toMatch(/^SafetyViolation: Vote Once[^]+\n +at /);
   });
 
-  test('of a peer with `minVoters` names a seed that implies its size', () => {
+  test('of a peer with `minVoters` names a seed that implies its size', async () => {
     const peer = { ...votesTwice, minVoters: 4 };
-    const result = check(peer, expectSafe, { peerModule: 'mine.ts' });
+    const result = await check(peer, expectSafe, { peerModule: 'mine.ts' });
     const [, seed] = /Original .* replay (.+) --peer mine\.ts$/m.exec(errorIn(result).message)!;
     expect(run(peer, { seed }).hash).toBe(result.counterexample![0].hash);
   });
 
-  ciTest('of liveness is shrunk too', () => {
+  ciTest('of liveness is shrunk too', async () => {
     const failures = temporaryFolder();
-    const error = errorIn(check(neverVotes, expectSafe, { failures }));
+    const error = errorIn(await check(neverVotes, expectSafe, { failures }));
     expect(error.stack).toMatch(/^LivenessViolation: /);
     expect(schedulesFrom(failures)[0]!.decisions).toEqual([]);
   });
 
-  test('with generated options has no seed, and the options shrink', () => {
+  test('with generated options has no seed, and the options shrink', async () => {
     const peer: Peer = {
       ...correct,
       options: { limit: { default: 0 } },
@@ -210,8 +215,8 @@ describe('a violation', () => {
     };
     const failures = temporaryFolder();
     const arbitrary = fc.nat(100).chain((limit) => runs(peer, { options: { limit }, failures }));
-    const result = fc.check(fc.property(arbitrary, expectSafe), { seed: 1 });
-    const report = `${fc.defaultReportMessage(result)}${errorIn(result).message}`;
+    const result = await checkProperty(fc.property(arbitrary, expectSafe), { seed: 1 });
+    const report = `${await reportOf(result)}${errorIn(result).message}`;
     expect(report).not.toMatch(/adaptive-5/);
     // fast-check may draw another run when it begins to shrink the first arbitrary, which is saved too.
     const saved = schedulesFrom(failures).map(({ config }) => config.options);
@@ -219,18 +224,18 @@ describe('a violation', () => {
     expect(saved.length).toBeLessThanOrEqual(2);
   });
 
-  test('has another file than that of another peer in the same steps', () => {
+  test('has another file than that of another peer in the same steps', async () => {
     const failures = temporaryFolder();
     for (const name of ['one', 'another']) {
       const step = () => {
         throw new Error(name);
       };
-      check({ ...correct, name, step }, expectSafe, { failures });
+      await check({ ...correct, name, step }, expectSafe, { failures });
     }
     expect(readdirSync(failures)).toHaveLength(2);
   });
 
-  test('that does not repeat is still reported, without a seed', () => {
+  test('that does not repeat is still reported, without a seed', async () => {
     let isFirst = true;
     const once: Peer = {
       ...correct,
@@ -240,21 +245,22 @@ describe('a violation', () => {
         throw new Error('only once');
       },
     };
-    const { message, property } = errorIn(check(once, expectSafe));
+    const { message, property } = errorIn(await check(once, expectSafe));
     expect([property, / replay /.test(message)]).toEqual(['Peer Contract', false]);
   });
 
-  test('is not hidden by an invariant that throws, whose error has the command', () => {
+  test('is not hidden by an invariant that throws, whose error has the command', async () => {
     const peer = withInvariant(correct, { name: 'No Answer', holds: () => undefined as never });
-    const error = errorOf(() => check(peer, expectSafe));
-    expect(error.code).toBe('E_INVARIANT');
-    expect(error.message).toMatch(/ replay adaptive-5:\d+/);
+    await expect(check(peer, expectSafe)).rejects.toMatchObject({
+      code: 'E_INVARIANT',
+      message: expect.stringMatching(/ replay adaptive-5:\d+/),
+    });
   });
 
   ciTest('is found in a hosted class', async () => {
     const options = { acknowledges: 'committed' } as const;
     const peer = await hostEdited(temporaryFolder(), ASYNC_CLASS, [EARLY], options);
-    const result = check(peer, expectSafe);
+    const result = await check(peer, expectSafe);
     expect(errorIn(result).property).toBe('Acknowledged Means Committed');
     const [, seed] = /^\[([^\s,]+)/.exec(fc.stringify(result.counterexample))!;
     expect(run(peer, { seed: seed! }).hash).toBe(result.counterexample![0].hash);
@@ -264,61 +270,64 @@ describe('a violation', () => {
 describe("a test's own assertion", () => {
   const lowTerms = ({ views }: SimulatedRun) => views.every(({ term }) => term < 3);
 
-  test('gets a small counterexample, which its path replays and its file holds', () => {
+  test('gets a small counterexample, which its path replays and its file holds', async () => {
     const failures = temporaryFolder();
-    const result = check(correct, lowTerms, { failures }, { verbose: tierOf() !== 'check' });
+    const result = await check(correct, lowTerms, { failures }, { verbose: tierOf() !== 'check' });
     const [{ schedule, hash }] = result.counterexample!;
     expect(schedule.decisions!.length).toBeLessThanOrEqual(6);
     expect(schedule.config.peers).toBeLessThanOrEqual(2);
     const path = result.counterexamplePath!;
-    const again = check(correct, lowTerms, {}, { path, endOnFailure: true });
+    const again = await check(correct, lowTerms, {}, { path, endOnFailure: true });
     expect(again.counterexample![0].hash).toBe(hash);
     expect(readdirSync(failures)).toEqual([]);
-    fc.defaultReportMessage(result);
+    await reportOf(result);
     expect(schedulesFrom(failures).map((each) => simulate(correct, each).hash)).toEqual([hash]);
   });
 
-  ciTest.each(['skipEqualValues', 'ignoreEqualValues'])(
-    'names the file of its counterexample with %s',
-    (flag) => {
-      const failures = temporaryFolder();
-      const result = check(correct, lowTerms, { failures }, { [flag]: true });
-      expect(readdirSync(failures)).toEqual([]);
-      expect(fc.defaultReportMessage(result)).toContain(readdirSync(failures)[0]);
-      const hashes = schedulesFrom(failures).map((each) => simulate(correct, each).hash);
-      expect(hashes).toEqual([result.counterexample![0].hash]);
-    },
-  );
+  ciTest.each([
+    ['skipEqualValues', fc.skipEqualValues],
+    ['ignoreEqualValues', fc.ignoreEqualValues],
+  ])('names the file of its counterexample with %s', async (_, plugin) => {
+    const failures = temporaryFolder();
+    const result = await check(correct, lowTerms, { failures }, { plugins: [plugin()] });
+    expect(readdirSync(failures)).toEqual([]);
+    expect(await reportOf(result)).toContain(readdirSync(failures)[0]);
+    const hashes = schedulesFrom(failures).map((each) => simulate(correct, each).hash);
+    expect(hashes).toEqual([result.counterexample![0].hash]);
+  });
 
-  test('keeps the number of servers that the test has fixed', () => {
-    const { counterexample } = check(correct, lowTerms, { servers: 3 });
+  test('keeps the number of servers that the test has fixed', async () => {
+    const { counterexample } = await check(correct, lowTerms, { servers: 3 });
     expect(counterexample![0].views).toHaveLength(3);
     expect(counterexample![0].schedule.decisions!.length).toBeLessThanOrEqual(8);
   });
 
-  ciTest('keeps the heal phase if it needs one', () => {
-    const result = check(correct, (each) => each.recovery !== 'recovered');
+  ciTest('keeps the heal phase if it needs one', async () => {
+    const result = await check(correct, (each) => each.recovery !== 'recovered');
     expect(result.counterexample![0]).toMatchObject({ recovery: 'recovered' });
     expect(result.counterexample![0].schedule.decisions).toEqual([]);
-    expect(fc.defaultReportMessage(result)).toContain('an ordinary start');
+    expect(await reportOf(result)).toContain('an ordinary start');
   });
 
-  ciTest('shrinks together with another arbitrary', () => {
+  ciTest('shrinks together with another arbitrary', async () => {
     const property = fc.property(runs(correct, { failures: null }), fc.nat(5), (each, limit) =>
       each.views.every(({ term }) => term <= limit),
     );
-    const [shrunk, limit] = fc.check(property, { seed: 1 }).counterexample!;
+    const [shrunk, limit] = (await checkProperty(property, { seed: 1 })).counterexample!;
     expect([limit, shrunk.views.length]).toEqual([0, 1]);
   });
 });
 
-test('expectSafe checks every run of a property', () => {
+test('expectSafe checks every run of a property', async () => {
   const [good, bad] = [correct, votesTwice].map((peer) => runs(peer, { failures: null }));
-  const result = fc.check(fc.property(good, bad, expectSafe), { seed: 1, endOnFailure: true });
+  const result = await checkProperty(fc.property(good, bad, expectSafe), {
+    seed: 1,
+    endOnFailure: true,
+  });
   expect(errorIn(result).property).toBe('Vote Once');
 });
 
-ciTest('a peer without progress fails even if each run has a new one', () => {
+ciTest('a peer without progress fails even if each run has a new one', async () => {
   const options = { servers: 3, without: ['Liveness After Heal'], failures: null };
   const idle = { ...correct, step: (_config, state) => ({ state, effects: [] }) };
   const property = (peer) =>
@@ -326,8 +335,9 @@ ciTest('a peer without progress fails even if each run has a new one', () => {
       fc.nat().chain(() => runs({ ...peer }, options)),
       expectSafe,
     );
-  expect(() => fc.assert(property(idle), { seed: 1, numRuns: 20 })).toThrow(
+  // An error of an arbitrary is thrown before `fc.assert` returns its promise.
+  await expect(async () => fc.assert(property(idle), { seed: 1, numRuns: 20 })).rejects.toThrow(
     expect.objectContaining({ name: 'NothingProven' }),
   );
-  expect(fc.check(property(correct), { seed: 1 }).failed).toBe(false);
+  expect((await checkProperty(property(correct), { seed: 1 })).failed).toBe(false);
 });

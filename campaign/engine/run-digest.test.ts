@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addDigests, addRun, NO_RUN_DIGEST, type RunDigest } from './run-digest.ts';
 
 type Run = readonly [seed: bigint, hash: string];
@@ -12,8 +12,8 @@ const runs = fc.uniqueArray(fc.tuple(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n })
   minLength: 1,
 });
 
-test('shard digests combine to the full digest in any order', () => {
-  fc.assert(
+test('shard digests combine to the full digest in any order', async () => {
+  await fc.assert(
     fc.property(runs, fc.nat(), (all, cut) => {
       const at = cut % all.length;
       const parts = addDigests(digestOf(all.slice(at)), digestOf(all.slice(0, at)));

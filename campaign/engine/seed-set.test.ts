@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseSeedRange, toSeedSet } from '../../cli/options/parse.ts';
 import { runCount, seedsOf } from '../kinds/fuzz/runs.ts';
 import { formatSeeds, hasSeed, isOrdered, rankOf, seedAt, seedCount } from './seed-set.ts';
 
-test('a list has each of its seeds once, and its shards divide them', () => {
+test('a list has each of its seeds once, and its shards divide them', async () => {
   const lists = fc.array(fc.bigInt(0n, 25n), { minLength: 1, maxLength: 15 });
-  fc.assert(
+  await fc.assert(
     fc.property(lists, fc.integer({ min: 1, max: 6 }), (given, count) => {
       const seeds = [...new Set(given)].toSorted((a, b) => Number(a - b));
       const set = toSeedSet(parseSeedRange(given.join(',')));

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { exitCodeFor } from '../../cli/output/exit-codes.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import {
@@ -269,14 +269,14 @@ describe('every schedule that the reader accepts can be run', () => {
     );
   };
 
-  ciTest('and gives the same verdict twice', () => {
+  ciTest('and gives the same verdict twice', async () => {
     const files = config.chain((drawn) =>
       fc.array(fault(drawn.peers), { maxLength: 10 }).map((faults) => ({
         drawn,
         faults: faults.toSorted((a, b) => a.atUs - b.atUs),
       })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(files, ({ drawn, faults }) => {
         const written = fileOf({ schedule: { ...schedule, config: drawn, faults }, expect: null });
         const file = parseScheduleFile(printScheduleFile(written), 'x');

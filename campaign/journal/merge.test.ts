@@ -2,7 +2,7 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { errorOf } from '../../test/error-of.ts';
 import { edit } from '../../test/journals.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
@@ -110,8 +110,9 @@ nightlyTest(
       minLength: 32,
       maxLength: 32,
     });
+    const places = fc.iterator(fc.nat(), { minLength: Infinity });
     await fc.assert(
-      fc.asyncProperty(parts, kills, fc.infiniteStream(fc.nat()), async (count, killed, order) => {
+      fc.property(parts, kills, places, async (count, killed, order) => {
         const directory = temporaryFolder();
         for (let index = 1; index <= count; index++) {
           await run(asked({ index, count }), directory, killed[index - 1] ?? Infinity);

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fuzz } from '../../api/fuzz.ts';
 import { expectSafe } from '../../api/property/expect-safe.ts';
 import { runs, type RunsOptions } from '../../api/property/runs.ts';
@@ -11,6 +11,7 @@ import { run as runSeed } from '../../api/run.ts';
 import { withInvariant } from '../../api/with-invariant.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { createRaftPeer, raft } from '../../raft/index.ts';
+import { checkProperty } from '../../test/check-property.ts';
 import { run } from '../../test/command-line.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { runProgramAlone } from '../../test/program.ts';
@@ -92,14 +93,14 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
   const CONFIG = `export default { scenario: 'chaos', without: ['Vote Once', 'Leader Heeded'] };`;
 
   /** Fails a property in a project, and returns the words of its commands. */
-  function fail(peer: Peer, options: RunsOptions, hasConfig: boolean) {
+  async function fail(peer: Peer, options: RunsOptions, hasConfig: boolean) {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'peer.ts'), SOURCE);
     if (hasConfig) writeFileSync(join(folder, 'raft-sim.config.ts'), CONFIG);
     const before = process.cwd();
     process.chdir(folder);
     try {
-      const result = fc.check(fc.property(runs(peer, options), expectSafe), { seed: 1 });
+      const result = await checkProperty(fc.property(runs(peer, options), expectSafe), { seed: 1 });
       const { message } = result.errorInstance as Error;
       const [, file] = /^ +File +(.*)/m.exec(message)!;
       const [, replay] = Array.from(message.matchAll(/raft-sim -- (.*)/g), ([, words]) =>
@@ -117,7 +118,7 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
     async (hasConfig) => {
       const peer = createRaftPeer({ mayVoteFor: () => true }) as Peer;
       const options = { peerModule: 'peer.ts#votesTwice', servers: 4, without: ['Monotone Term'] };
-      const { folder, inProject, replay, file, run: failed } = fail(peer, options, hasConfig);
+      const { folder, inProject, replay, file, run: failed } = await fail(peer, options, hasConfig);
       const replayed = await inProject(...replay);
       expect([replayed.code, hashIn(replayed)]).toEqual([1, failed.hash]);
       expect(
@@ -131,7 +132,11 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
 
   ciTest('open its file after the repair, if the configuration imports its peer', async () => {
     const peer = createRaftPeer({ mayVoteFor: () => true }) as Peer;
-    const { folder, inProject, file } = fail(peer, { peerModule: 'peer.ts#votesTwice' }, false);
+    const { folder, inProject, file } = await fail(
+      peer,
+      { peerModule: 'peer.ts#votesTwice' },
+      false,
+    );
     writeFileSync(join(folder, 'peer.ts'), SOURCE.replace('{ mayVoteFor: () => true }', ''));
     const codes = ['votesTwice', 'plain'].map(async (name) => {
       const config = `import { ${name} } from './peer.ts'; export default { peer: ${name} };`;
@@ -144,7 +149,7 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
 
   ciTest('never pass with a peer that lacks the violated invariant', async () => {
     const peer = withInvariant(raft, { name: 'Low Terms', holds: (state) => state.term < 3 });
-    const failed = fail(peer, { peerModule: 'peer.ts#lowTerms' }, true);
+    const failed = await fail(peer, { peerModule: 'peer.ts#lowTerms' }, true);
     const file = ['replay', join('failures', readdirSync(join(failed.folder, 'failures'))[0]!)];
     const outcomes = await Promise.all([
       failed.inProject(...failed.replay),

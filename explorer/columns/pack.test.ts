@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Packer } from './pack.ts';
 import { Unpacker } from './unpack.ts';
 import { anyText } from '../../test/any-text.ts';
@@ -23,8 +23,8 @@ function textsBack(list: readonly (string | null)[]): (string | null)[] {
 }
 
 describe('columns', () => {
-  test('any numbers round-trip', () => {
-    fc.assert(
+  test('any numbers round-trip', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.maxSafeInteger(), fc.integer(), fc.double())), (list) => {
         expect(numbersBack(list)).toEqual(list);
       }),
@@ -44,13 +44,13 @@ describe('columns', () => {
     expect(packer.finish().length).toBeLessThan(10_020);
   });
 
-  test('any strings round-trip', () => {
+  test('any strings round-trip', async () => {
     const text = fc.oneof(
       anyText(),
       fc.string({ unit: fc.constantFrom('0', '1', '9', ' ', 't', '\u0000') }),
       fc.constantFrom('007', '1', '11', '0', '12345678901234567890', '-1', '1.50', 'a1b01c1'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.option(text)), (list) => {
         expect(textsBack(list)).toEqual(list);
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LogEntry, LogView } from '../../contract/peer.ts';
 import { LogReader, EntryTable } from './reader.ts';
 import { EntryPool, LogTrack } from './log-track.ts';
@@ -52,12 +52,12 @@ function expectSame(logs: readonly LogView[]): LogReader {
 }
 
 describe('log track', () => {
-  test('reconstructs any log at any position', () => {
+  test('reconstructs any log at any position', async () => {
     const log = fc.record({
       snapshotIndex: fc.nat({ max: 6 }),
       terms: fc.array(fc.integer({ min: 1, max: 3 }), { maxLength: 8 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(log, { minLength: 1, maxLength: 150 }), (all) => {
         expectSame(all.map(({ snapshotIndex, terms }) => logOf(snapshotIndex, terms)));
       }),

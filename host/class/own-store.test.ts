@@ -1,6 +1,6 @@
 /** A class that runs its own store, through `execute`. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Cluster } from '../../api/cluster/index.ts';
 import { conformanceCases } from '../../api/conformance/cases.ts';
 import { expectSafe, schedules, simulate } from '../../api/property/index.ts';
@@ -231,7 +231,7 @@ ciTest('a property passes options to the adapter, and sees the outcome', async (
     maxFaults: 0,
     durationUs: { min: 1e6, max: 1e6 },
   });
-  const [schedule] = fc.sample(calm, { numRuns: 1, seed: 1 });
+  const [schedule] = await fc.sample(calm, { numRuns: 1, seed: 1 });
   const run = simulate(peer, schedule!);
   expectSafe(run);
   const writes = run.history.filter(({ input, output }) => input.f === 'write' && output === null);

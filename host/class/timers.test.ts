@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addTimer, createTimers, nameTimer } from './timers.ts';
 
-test('a timer queues behind the last one that is not due later, whichever clock it follows', () => {
+test('a timer queues behind the last one that is not due later, whichever clock it follows', async () => {
   const setting = fc.record({ ms: fc.nat(8), dueUs: fc.nat(8) });
   const property = fc.property(fc.array(setting), fc.array(setting), (before, after) => {
     const timers = createTimers();
@@ -19,5 +19,5 @@ test('a timer queues behind the last one that is not due later, whichever clock 
       );
     });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -1,6 +1,6 @@
 /** The rules of the crash model, one by one. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sized } from '../../test/tier.ts';
 import { OpenFiles } from './open-files.ts';
 import { drawPowerLoss, simplerPowerLosses } from './power-loss.ts';
@@ -188,7 +188,7 @@ describe('a power loss', () => {
   });
 });
 
-ciTest('any outcome fits any volume, and simplifies to the one that loses nothing', () => {
+ciTest('any outcome fits any volume, and simplifies to the one that loses nothing', async () => {
   const path = fc.constantFrom('/a', '/b', '/d', '/d/a', '/e', '/e/a', '/');
   const command = fc
     .tuple(
@@ -202,7 +202,7 @@ ciTest('any outcome fits any volume, and simplifies to the one that loses nothin
   const journals = fc
     .array(command, { maxLength: 30, size: 'max' })
     .map((commands) => journalOf(...commands));
-  fc.assert(
+  await fc.assert(
     fc.property(journals, journals, fc.integer(), (journal, other, word) => {
       let loss = drawPowerLoss(new Volume(other), word, 'overwritten');
       for (let steps = 0; Object.keys(loss).length > 0; steps++) {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Durable, Effect } from '../../contract/index.ts';
 import { Disk as SimulatedDisk } from '../../sim/node/disk.ts';
 import { sized } from '../../test/tier.ts';
@@ -83,7 +83,7 @@ function perform(store: Store, op: Operation, writes: Write[]): readonly [Store,
 
 ciTest(
   'a restart finds every write, and one that was cut short has touched only its own part',
-  () => {
+  async () => {
     const steps = fc.array(fc.tuple(operation, fc.constantFrom('continue', 'restart', 'tear')), {
       maxLength: 14,
       size: 'max',
@@ -110,7 +110,7 @@ ciTest(
         store = then === 'continue' ? next : Store.load(disk.load());
       }
     });
-    fc.assert(property, { seed: 1, numRuns: sized({ check: 100, nightly: 10_000 }) });
+    await fc.assert(property, { seed: 1, numRuns: sized({ check: 100, nightly: 10_000 }) });
   },
 );
 

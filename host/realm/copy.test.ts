@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { copyIn, copyJson, copyOut, withPrimitives } from './copy.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -17,7 +17,7 @@ function outcome(copy: () => unknown): unknown {
 
 const roundTrip = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
-ciTest('matches a JSON round trip for any value', () => {
+ciTest('matches a JSON round trip for any value', async () => {
   const anything = fc.anything({
     withBigInt: true,
     withDate: true,
@@ -27,7 +27,7 @@ ciTest('matches a JSON round trip for any value', () => {
     withTypedArray: true,
     withUnicodeString: true,
   } as fc.ObjectConstraints);
-  fc.assert(
+  await fc.assert(
     fc.property(anything, (value) => {
       fc.pre(value !== undefined);
       const found = outcome(() => copyJson(value));

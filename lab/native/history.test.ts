@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { History } from './history.ts';
 
 /** A line is `ID Method ARGS` for a call, or `ID = RESULTS` for its answer. A dash is an empty string. */
@@ -57,7 +57,7 @@ test('a history that is too hard to decide has no wrong answer', () => {
   expect(wrongIn(...ids.map((id) => `${id} Append k ${id},`), '0 Get k', '0 = x')).toBeNull();
 });
 
-test('no answer of a correct service is wrong', () => {
+test('no answer of a correct service is wrong', async () => {
   const move = fc.record({ clerk: fc.nat(3), key: fc.nat(1), choice: fc.nat(5) });
   const property = fc.property(
     fc.boolean(),
@@ -94,5 +94,5 @@ test('no answer of a correct service is wrong', () => {
       expect(wrongIn(...lines)).toBeNull();
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
 import { anyData, Box } from '../../test/any-value.ts';
 import { sized } from '../../test/tier.ts';
@@ -34,8 +34,8 @@ test.each([
   expect(loadValue(stored)).toEqual(value);
 });
 
-test('all data comes back from a file as it was', () => {
-  fc.assert(
+test('all data comes back from a file as it was', async () => {
+  await fc.assert(
     fc.property(anyData, (value) => {
       const stored = throughFile(value);
       expect(inexactPartOf(stored)).toBeNull();

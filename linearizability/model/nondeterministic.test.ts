@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sized } from '../../test/tier.ts';
 import { allowedAnswers } from '../allowed.ts';
 import { check } from '../check.ts';
@@ -60,7 +60,7 @@ function bruteForce(model: Model, state: unknown, left: readonly Operation[]): b
   });
 }
 
-test('the search and the shrinker agree with a brute-force search', () => {
+test('the search and the shrinker agree with a brute-force search', async () => {
   const verdicts = new Set<string>();
   const property = fc.property(models, histories, (model, history) => {
     const result = check(model, history);
@@ -68,7 +68,10 @@ test('the search and the shrinker agree with a brute-force search', () => {
     if (result.verdict !== 'not-linearizable') return bruteForce(model, 0, history);
     return !bruteForce(model, 0, history) && !bruteForce(model, 0, smallest(model, result.part));
   });
-  fc.assert(property, { seed: 1, numRuns: sized({ check: 500, ci: 10_000, nightly: 50_000 }) });
+  await fc.assert(property, {
+    seed: 1,
+    numRuns: sized({ check: 500, ci: 10_000, nightly: 50_000 }),
+  });
   expect([...verdicts].toSorted()).toEqual(['linearizable', 'not-linearizable']);
 });
 

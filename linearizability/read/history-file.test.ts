@@ -1,6 +1,6 @@
 /** Seeded property tests: every layout of a history reads the same, and no damage goes unnoticed. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RaftSimError } from '../../lib/errors.ts';
 import { sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -101,8 +101,8 @@ function eventsIn(text: string): number | null {
   }
 }
 
-test('every layout gives the same operations', () => {
-  fc.assert(
+test('every layout gives the same operations', async () => {
+  await fc.assert(
     fc.property(
       histories,
       layouts,
@@ -122,13 +122,13 @@ test('every layout gives the same operations', () => {
   );
 });
 
-test('a damaged file is read or rejected with a line, and never crashes the reader', () => {
+test('a damaged file is read or rejected with a line, and never crashes the reader', async () => {
   const edits = fc.tuple(
     fc.nat(),
     fc.nat(3),
     fc.constantFrom('', ...'"\\#;:{}[]()\n 0e', '#_', '##', '#inst'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       histories,
       layouts,
@@ -146,8 +146,8 @@ test('a damaged file is read or rejected with a line, and never crashes the read
   );
 });
 
-test('nothing after the first document is ignored', () => {
-  fc.assert(
+test('nothing after the first document is ignored', async () => {
+  await fc.assert(
     fc.property(histories, fc.oneof(ednLayouts, jsonLayouts), (events, layout) => {
       const text = layout(events);
       expect(eventsIn(`${text}\n${text}`)).toBe(2 * events.length);
@@ -158,8 +158,8 @@ test('nothing after the first document is ignored', () => {
   );
 });
 
-test('integers of any size keep their value', () => {
-  fc.assert(
+test('integers of any size keep their value', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n }), (integer) => {
       const value = exactNumber(`${integer}`);
       expect(value).not.toEqual(exactNumber(`${integer + 1n}`));

@@ -1,5 +1,5 @@
 /** Generated histories for tests, and a brute-force checker to compare against. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { textOf, type Model, type Operation } from '../model/operation.ts';
 import { register, type RegisterInput } from '../model/register.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LogEntry } from '../../contract/peer.ts';
 import { noteDurable, writeEntries } from './persistence.ts';
 import { raft } from '../peer.ts';
@@ -30,10 +30,10 @@ describe('stableIndex', () => {
     expect(leader.state.pendingWrites).toEqual([]);
   });
 
-  test('is the last index at which disk and log agree, after any writes and truncations', () => {
+  test('is the last index at which disk and log agree, after any writes and truncations', async () => {
     const write = fc.record({ after: fc.nat(), count: fc.integer({ min: 1, max: 3 }) });
     const done = fc.record({ upTo: fc.nat() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(write, write, done), { maxLength: 40 }), (steps) => {
         const turn = freshTurn();
         const { state } = turn;

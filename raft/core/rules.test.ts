@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { appendEntries, requestVote } from '../messages/messages.ts';
 import { raft, createRaftPeer } from '../peer.ts';
 import { conflictReply, nextIndexAfterConflict } from '../log/conflict.ts';
@@ -24,9 +24,9 @@ describe('majorities', () => {
     }
   });
 
-  test('the commit index is the highest one that a quorum has reached', () => {
+  test('the commit index is the highest one that a quorum has reached', async () => {
     const matches = fc.array(fc.nat(20), { minLength: 1, maxLength: 9 });
-    fc.assert(
+    await fc.assert(
       fc.property(matches, (values) => {
         const holders = (index: number) => values.filter((match) => match >= index).length;
         let naive = 0;
@@ -37,8 +37,8 @@ describe('majorities', () => {
     );
   });
 
-  test('votes are a set', () => {
-    fc.assert(
+  test('votes are a set', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 31 })), (voters) => {
         const votes = voters.reduce(standardRules.addVote, 0);
         expect(countVotes(votes)).toBe(new Set(voters).size);
@@ -48,8 +48,8 @@ describe('majorities', () => {
 });
 
 describe('backtracking', () => {
-  test('ends at the last index where both logs agree, and skips a term at a time', () => {
-    fc.assert(
+  test('ends at the last index where both logs agree, and skips a term at a time', async () => {
+    await fc.assert(
       fc.property(ascendingTerms, ascendingTerms, (leaderTerms, followerTerms) => {
         const leader = logOf(leaderTerms);
         const follower = logOf(followerTerms);

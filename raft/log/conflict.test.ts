@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { appendEntries } from '../messages/messages.ts';
 import { entriesOf } from '../testing/driven.ts';
 import {
@@ -71,8 +71,8 @@ const parted = fc
     return logs.map((log, i) => log.compactTo(Math.min(compacted[i]!, common.length)));
   });
 
-ciTest('probing ends where the logs agree, with or without hints', () => {
-  fc.assert(
+ciTest('probing ends where the logs agree, with or without hints', async () => {
+  await fc.assert(
     fc.property(parted, fc.boolean(), ([leader, follower], hints) => {
       const [index] = probe(leader!, follower!, hints);
       const from = Math.max(leader!.snapshotIndex, follower!.snapshotIndex);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LogEntry } from '../../contract/peer.ts';
 import { NO_TERM, RaftLog } from './log.ts';
 import { entriesOf } from '../testing/driven.ts';
@@ -58,8 +58,8 @@ function grow(family: [RaftLog, Model][], [kind, branch, amount]: Change, term: 
 }
 
 describe('RaftLog', () => {
-  ciTest('branching never modifies an existing log', () => {
-    fc.assert(
+  ciTest('branching never modifies an existing log', async () => {
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 25 }), fc.nat(5), (changes, base) => {
         const empty = RaftLog.startingAfter(base, base > 0 ? 1 : 0);
         const family: [RaftLog, Model][] = [
@@ -71,8 +71,8 @@ describe('RaftLog', () => {
     );
   });
 
-  test('every slice matches the reference array, within the bounds of the log', () => {
-    fc.assert(
+  test('every slice matches the reference array, within the bounds of the log', async () => {
+    await fc.assert(
       fc.property(fc.nat(800), fc.nat(300), fc.nat(900), fc.nat(900), (length, base, a, b) => {
         const entries = entriesOf(Array.from({ length: length + base }, () => 1));
         const log = RaftLog.startingAfter(0, 0).append(entries).compactTo(base);

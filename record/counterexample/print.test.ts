@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Peer } from '../../contract/peer.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
@@ -85,8 +85,8 @@ describe('a printed counterexample', () => {
     expect(faultOf(printMermaid(story))).toBeNull();
   });
 
-  test('a diagram shows any text verbatim', () => {
-    fc.assert(
+  test('a diagram shows any text verbatim', async () => {
+    await fc.assert(
       fc.property(anyText(60), (text) => {
         const label = mermaidText(text);
         expect(label).toMatch(new RegExp(`^${LABEL}$`));

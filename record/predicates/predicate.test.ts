@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { errorOf } from '../../test/error-of.ts';
 import { lacks, valueAt } from '../paths.ts';
 import { EVENT_KINDS, parsePredicate, PREDICATE_HELP, type PredicateFacts } from './predicate.ts';
@@ -200,7 +200,7 @@ describe('an error is reported with its column (exit code 2)', () => {
   });
 });
 
-ciTest('any text is either parsed or rejected', () => {
+ciTest('any text is either parsed or rejected', async () => {
   const words = [
     'deliver',
     'n1',
@@ -232,7 +232,7 @@ ciTest('any text is either parsed or rejected', () => {
     fc.string(),
     fc.array(fc.constantFrom(...words, ...more), { maxLength: 12 }).map((list) => list.join(' ')),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, (each) => {
       try {
         const predicate = parsePredicate(each, VOCABULARY, 'x');
@@ -246,7 +246,7 @@ ciTest('any text is either parsed or rejected', () => {
   );
 });
 
-test("respects parentheses, double negation and De Morgan's laws", () => {
+test("respects parentheses, double negation and De Morgan's laws", async () => {
   const atom = fc.constantFrom(
     'deliver',
     'n1',
@@ -257,7 +257,7 @@ test("respects parentheses, double negation and De Morgan's laws", () => {
     'term > 3',
   );
   const facts = fc.constantFrom(delivery, timer, fault);
-  fc.assert(
+  await fc.assert(
     fc.property(atom, atom, facts, (a, b, each) => {
       expect(matches(`!!(${a})`, each)).toBe(matches(a, each));
       expect(matches(`!(${a} || ${b})`, each)).toBe(matches(`!(${a}) && !(${b})`, each));

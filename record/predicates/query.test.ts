@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { firstMatch, parseQuery, type Clause, type Timeline } from './query.ts';
 
 const parse = (text: string): Clause[] => parseQuery(text, { messageKinds: [], peers: 3 }, 'ask');
@@ -41,7 +41,7 @@ test('does not measure time in an untimed run', () => {
   expect(firstMatch(parse('crash, then restart'), timeline(RUN, 40, 3))).toEqual([0, 1]);
 });
 
-test('a run matches if and only if a brute-force search over events finds a match', () => {
+test('a run matches if and only if a brute-force search over events finds a match', async () => {
   const kind = fc.constantFrom('crash', 'restart', 'heal');
   const clause = fc.tuple(
     fc.constantFrom('', 'no '),
@@ -71,7 +71,7 @@ test('a run matches if and only if a brute-force search over events finds a matc
       return (firstMatch(query, run) !== null) === matches(query, -1);
     },
   );
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });
 
 test.each([

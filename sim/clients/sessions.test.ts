@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Service } from '../../contract/index.ts';
 import { withExpiringSessions, withSessions } from './sessions.ts';
 
@@ -16,8 +16,8 @@ const request = fc.record({
   sequence: fc.integer({ min: 1, max: 40 }),
 });
 
-test('a request has an effect at most once, and a prompt retry gets the same answer', () => {
-  fc.assert(
+test('a request has an effect at most once, and a prompt retry gets the same answer', async () => {
+  await fc.assert(
     fc.property(fc.array(request, { maxLength: 60 }), (requests) => {
       const replica = withSessions(sum);
       const answers = new Map<string, unknown>();

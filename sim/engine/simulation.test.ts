@@ -1,5 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { raft } from '../../raft/index.ts';
 import type { Peer } from '../../contract/peer.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
@@ -61,8 +61,8 @@ describe('determinism', () => {
 });
 
 describe('checkpoints', () => {
-  ciTest('restoring and resuming reproduces the same run', () => {
-    fc.assert(
+  ciTest('restoring and resuming reproduces the same run', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 400 }),
         fc.integer({ min: 3, max: 5 }),

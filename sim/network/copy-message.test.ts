@@ -8,9 +8,9 @@ const objectsIn = (value) =>
     ? [value, ...Object.values(value).flatMap(objectsIn)]
     : [];
 
-test('a copy is equal, and shares no array or plain object', () => {
+test('a copy is equal, and shares no array or plain object', async () => {
   const anyValue = fc.anything({ withNullPrototype: true, withBigInt: true });
-  fc.assert(
+  await fc.assert(
     fc.property(anyValue, (value) => {
       const copy = copyMessage(value);
       expect(copy).toEqual(value);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Effect, LogEntry } from '../../contract/peer.ts';
 import { Disk } from './disk.ts';
 import { sizeOf } from './blobs.ts';
@@ -135,8 +135,8 @@ describe('a crash', () => {
   };
   const full = [entry(1, 1), entry(1, 2), entry(1, 3), entry(2, 5), entry(2, 6)];
 
-  test('keeps durable data, whatever happens to the rest', () => {
-    fc.assert(
+  test('keeps durable data, whatever happens to the rest', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.constantFrom('keep', 'lose', 'tear'), (word, mode) => {
         const disk = pending();
         disk.crash(disk.drawSurvival(mode, word));

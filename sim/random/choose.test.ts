@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   another,
   below,
@@ -93,8 +93,8 @@ describe('draws of neighbouring seeds are independent', () => {
   });
 });
 
-test('seeds must be 64-bit decimal numbers', () => {
-  fc.assert(
+test('seeds must be 64-bit decimal numbers', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }), (value) => {
       expect(formatSeed(parseSeed(value.toString())!)).toBe(value.toString());
     }),
@@ -115,8 +115,8 @@ test('seeds must be 64-bit decimal numbers', () => {
   }
 });
 
-test('ranges include both ends and nothing outside', () => {
-  fc.assert(
+test('ranges include both ends and nothing outside', async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.nat(1_000_000), fc.nat(1_000_000), (word, min, span) => {
       const value = between(word, min, min + span);
       expect(value).toBeGreaterThanOrEqual(min);

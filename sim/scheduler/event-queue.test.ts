@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EventQueue } from './event-queue.ts';
 import { MAX_TIME_US } from '../schedule/config.ts';
 import { EventKind, worldEvent, type SimEvent } from '../node/events.ts';
@@ -25,14 +25,14 @@ class ModelQueue {
   }
 }
 
-ciTest('pops by time, then tie-break, then insertion, like a sorted list', () => {
+ciTest('pops by time, then tie-break, then insertion, like a sorted list', async () => {
   const operation = fc.oneof(
     { weight: 3, arbitrary: fc.tuple(fc.nat(5), fc.nat(2)) },
     { weight: 1, arbitrary: fc.tuple(fc.nat(MAX_TIME_US), fc.nat(65_535)) },
     { weight: 3, arbitrary: fc.constant('pop' as const) },
     { weight: 1, arbitrary: fc.constant('clone' as const) },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 400, size: 'max' }), (operations) => {
       let queue = new EventQueue();
       const model = new ModelQueue();

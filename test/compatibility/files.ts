@@ -82,7 +82,9 @@ export function copyProject(project: string): string {
   const install = (name: string, path: string): void =>
     symlinkSync(path, join(root, 'node_modules', name));
   install('raft-sim', PACKAGE);
-  for (const name of ['fast-check', 'express']) install(name, resolve('node_modules', name));
+  install('express', resolve('node_modules/express'));
+  // The stored properties are written for version 4.
+  install('fast-check', resolve('node_modules/fast-check-4'));
   if (basename(project) === 'koa') install('koa', installKoa());
   return copy;
 }

@@ -15,7 +15,7 @@ export const faulty = { ...base, step: (...inputs) => base.step(...inputs) };`;
 const HEAD = `import * as fc from 'fast-check';
 import { expectSafe, runs } from 'raft-sim/property';
 import { faulty } from './peer.js';
-const check = (peer) => fc.assert(fc.property(runs(peer), expectSafe), { seed: 1, includeErrorInReport: true });`;
+const check = (peer) => fc.assert(fc.property(runs(peer), expectSafe), { seed: 1, plugins: [fc.defaultReporter({ includeErrorInReport: true })] });`;
 
 const NODE = ['raft.test.js'];
 const VITEST = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--testTimeout=0'];
@@ -52,13 +52,14 @@ const FOUND = { status: 1, modules: ['peer.js#faulty'], effects: 0 };
 const ASKS = { status: 1, modules: ['FILE#EXPORT'], effects: 0 };
 
 test('a module that only a skipped test imports does not run', () => {
-  const body = "const skipped = () => import('./a-tool.js'); check({ ...faulty, name: 'other' });";
+  const body =
+    "const skipped = () => import('./a-tool.js'); await check({ ...faulty, name: 'other' });";
   expect(report(NODE, FACTORY, body)).toMatchObject(ASKS);
 });
 
 test('a module without exports does not run again', () => {
   const files = { 'a-tool.js': `import 'raft-sim'; ${WRITES}` };
-  expect(report(NODE, FACTORY, "import './a-tool.js'; check(faulty);", files)).toMatchObject({
+  expect(report(NODE, FACTORY, "import './a-tool.js'; await check(faulty);", files)).toMatchObject({
     ...FOUND,
     effects: 1,
   });
@@ -71,7 +72,7 @@ test("a peer's import that never runs loads no package, and its file has the dig
     'node_modules/effect/index.mjs': WRITES,
     'node_modules/effect/package.json': { main: 'index.mjs' },
   };
-  const found = report(NODE, peer, 'check(faulty);', files);
+  const found = report(NODE, peer, 'await check(faulty);', files);
   expect(found).toMatchObject(FOUND);
   const [, file] = / File +(\S+)/.exec(found.text);
   node(found.cwd, [
@@ -97,7 +98,7 @@ test.each([
   ['Jest', JEST, "jest.mock('./a-tool.js', () => ({}));", 'require'],
 ])('a module that %s has mocked does not run for any importer', (_, runner, mock, load) => {
   const body = `${mock}
-    test('a factory', async () => { ${load}('./a-tool.js'); check(faulty); }, 100_000);
+    test('a factory', async () => { ${load}('./a-tool.js'); await check(faulty); }, 100_000);
     test('a peer that imports it', async () => check({ ...(${load}('./own.js')).faulty, name: 'own' }), 100_000);`;
   const files = { 'own.js': `import './a-tool.js'; ${OWN}` };
   expect(report(runner, FACTORY, body, files)).toMatchObject({
@@ -114,7 +115,7 @@ test.each([
   ],
 ])('a CommonJS module that %s has replaced does not run', (_, mock) => {
   const body = `const require = (await import('node:module')).createRequire(import.meta.url); ${mock}
-    check({ ...(await import('./own.js')).faulty, name: 'own' });`;
+    await check({ ...(await import('./own.js')).faulty, name: 'own' });`;
   const files = { 'own.js': `import './effect.cjs'; ${OWN}`, 'effect.cjs': WRITES };
   expect(report(['--experimental-test-module-mocks', ...NODE], FACTORY, body, files)).toMatchObject(
     ASKS,

@@ -45,7 +45,7 @@ const FILES = {
   'computed.js': `export default (await import(new URL('peer.js', import.meta.url))).default;`,
   'main.js': `import childProcess from 'node:child_process';
     import { syncBuiltinESMExports } from 'node:module';
-    import fc from 'fast-check';
+    import * as fc from 'fast-check';
     import { fuzz } from 'raft-sim';
     import { hostRaft } from 'raft-sim/host';
     import { expectSafe, runs, schedules, simulate } from 'raft-sim/property';
@@ -72,7 +72,7 @@ const FILES = {
     };
     for (const name of process.argv.slice(3)) {
       try {
-        entryPoints[name]();
+        await entryPoints[name]();
       } catch (error) {
         console.log('FAILED:' + name, (error.cause ?? error).message);
         process.exitCode = 1;

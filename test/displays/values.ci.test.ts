@@ -1,6 +1,6 @@
 /** The stepper, the page and the editor show a state as it is, and admit what they do not know. */
 import { expect, test, afterAll } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { evaluateExpression, presentValue } from '../../cli/servers/dap/variables.ts';
 import { Recording, Session, diff } from '../../debugger/index.ts';
 import { Stepper } from '../../debugger/stepper/stepper.ts';
@@ -156,7 +156,7 @@ function recordingOf(peer, maxEvents = 80) {
 const tells = ([before, after]) => before !== after || after.includes('…');
 
 test.each(KINDS)('each display shows a change in a %s', async (kind) => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(anyChange, { minLength: 1, maxLength: 12, size: 'max' }),
     async (changes) => {
       const fields = [0, 1].map(

@@ -29,7 +29,7 @@ function expectPass(peer, name) {
 test('a correct class passes, and gives no wrong answer', async () => {
   const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
   await fc.assert(
-    fc.asyncProperty(anyClass, firstSeed, async (choices, first) => {
+    fc.property(anyClass, firstSeed, async (choices, first) => {
       const peer = await host(choices);
       expect(peer.adapterTraits.wrongAnswers()).toEqual([]);
       expect(firstAlarm(peer, SEEDS, first)).toBeNull();

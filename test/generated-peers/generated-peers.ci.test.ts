@@ -153,9 +153,9 @@ test("a leader's rare quorum check does not excuse followers that campaign too l
     expect(alarmIn(peer, name)).toBe('Availability During Faults: no-leader');
 });
 
-test('a correct pure peer passes', () => {
+test('a correct pure peer passes', async () => {
   const firstSeed = fc.noShrink(fc.integer({ min: 1, max: 1_000_000 }));
-  fc.assert(
+  await fc.assert(
     fc.property(anyPeer, firstSeed, (choices, first) => {
       expect(firstAlarm(peerOf(choices), SEEDS, first)).toBeNull();
     }),
@@ -163,8 +163,8 @@ test('a correct pure peer passes', () => {
   );
 }, 3_600_000);
 
-test('every variant and design is drawn, except those that only combine others', () => {
-  const drawn = fc.sample(anyPeer, { seed: 1, numRuns: 500 }).flatMap(({ edits }) => edits);
+test('every variant and design is drawn, except those that only combine others', async () => {
+  const drawn = (await fc.sample(anyPeer, { seed: 1, numRuns: 500 })).flatMap(({ edits }) => edits);
   const known = Object.keys({ ...VARIANTS, ...OF_PURE_TEMPLATE, ...DESIGNS });
   expect(known.filter((name) => !drawn.includes(name))).toEqual([
     'unchanged',

@@ -41,7 +41,7 @@ const BASE = current('typescript', 'tsx', '@types/node', 'fast-check');
 const JEST = { ...BASE, ...current('jest', '@jest/globals', '@swc/core', '@swc/jest') };
 /** `init` chooses the compiler of a project that has none. */
 const { typescript: _, ...JEST_WITHOUT_TYPESCRIPT } = JEST;
-const FAST_CHECK_4 = { 'fast-check': isNightly ? '4' : PINNED['fast-check']! };
+const FAST_CHECK_4 = { 'fast-check': isNightly ? '4' : '4.10.2' };
 const TS_JEST = {
   ...BASE,
   ...current('jest', '@jest/globals', 'ts-jest'),
@@ -121,8 +121,8 @@ export const EACH_PUSH: readonly SetUp[] = [
   },
   { name: 'Jest under pnpm', packages: JEST, tools: current('pnpm'), manager: 'pnpm' },
   {
-    name: 'Vitest 5 with fast-check 5',
-    packages: { ...BASE, ...current('vitest'), 'fast-check': isNightly ? 'latest' : '5.0.1' },
+    name: 'Vitest 5',
+    packages: { ...BASE, ...current('vitest') },
     further: { 'shrinking.test.ts': SHRINKING },
   },
   { name: 'node:test', packages: BASE },

@@ -1,5 +1,5 @@
 /** A legitimate design must never be named as the cause of a failure. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/peer.ts';
 import { modernRaft } from '../../raft/index.ts';
@@ -51,13 +51,18 @@ test.each(PEERS.map(([name, peer], i) => [name, peer, i] as const))(
 const named = (table, make) =>
   Object.entries(table).map(([name, edits]) => [name, () => make(edits)]);
 
+async function generatedPeer(place) {
+  const drawn = await fc.sample(anyPeer, { seed: 2, numRuns: place + 1 });
+  return peerOf(drawn[place]);
+}
+
 test.each([
   ...named(OF_PURE_TEMPLATE, (edits) => editedTemplate(...edits)),
   ...named(OF_SECOND, (edits) => editedSecond(...edits)),
   ...named(VARIANTS, second),
-  ...named(fc.sample(anyPeer, { seed: 2, numRuns: sized({ check: 4, nightly: 100 }) }), peerOf),
-])('no step of a passing run deviates in the legal Raft %s', (_, make) => {
-  const peer = make();
+  ...named([...Array(sized({ check: 4, nightly: 100 })).keys()], generatedPeer),
+])('no step of a passing run deviates in the legal Raft %s', async (_, make) => {
+  const peer = await make();
   // In the first two seeds, a new leader knows a commit, a learner campaigns, and a snapshot waits.
   for (const seed of [
     3,

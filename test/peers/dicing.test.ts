@@ -1,6 +1,6 @@
 /** A peer that draws random numbers is deterministic, and each event's draws are independent. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Observer } from '../../sim/world/observer.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
@@ -44,12 +44,12 @@ nightlyTest('runs are deterministic', () => {
   }
 });
 
-ciTest('removing an event does not change the draws of another', () => {
+ciTest('removing an event does not change the draws of another', async () => {
   const whole = toDecisions(dicing, drawnFrom(3, 'portfolio')).schedule;
   const decisions = whole.decisions!.slice(0, 150);
   const all = draws({ ...whole, decisions });
   expect(new Set([...all.values()].map(([word]) => word)).size).toBe(all.size);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat({ max: decisions.length - 1 }), (left) => {
       const others = draws({ ...whole, decisions: decisions.filter((_, i) => i !== left) });
       const shared = [...others].filter(([name]) => all.has(name));

@@ -10,6 +10,7 @@ import * as fc from 'fast-check';
 import { fuzz } from '../../api/fuzz.ts';
 import { expectSafe, runs } from '../../api/property/index.ts';
 import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
+import { checkProperty } from '../check-property.ts';
 import { runProgramAlone } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { editedRaft } from './peers.ts';
@@ -46,7 +47,9 @@ test('a class that votes twice is reported by the command, fuzz() and a property
   expectFirst(await printed(cwd, line), 'onRequestVote');
   expectFirst(fuzz(peer, { servers: 3, shrink: 20 }).failures[0].shrunk.text, 'onRequestVote');
   const anyRun = runs(peer, { servers: 3, failures: temporaryFolder() });
-  const { errorInstance } = fc.check(fc.property(anyRun, expectSafe), { endOnFailure: true });
+  const { errorInstance } = await checkProperty(fc.property(anyRun, expectSafe), {
+    endOnFailure: true,
+  });
   expectFirst(errorInstance.message, 'onRequestVote');
 });
 
@@ -58,5 +61,5 @@ test('so is a class that fails without faults', async () => {
   // This seed has no heal phase, so that only the run without faults fails.
   expectFirst(fuzz(peer, { servers: 2, seeds: [3] }).failures[0].withoutFaults);
   const anyRun = runs(peer, { failures: temporaryFolder() });
-  expectFirst(fc.check(fc.property(anyRun, expectSafe)).errorInstance.message);
+  expectFirst((await checkProperty(fc.property(anyRun, expectSafe))).errorInstance.message);
 });

@@ -25,7 +25,7 @@ const USES = [
   [
     'fast-check',
     'lib/fast-check.js',
-    'm.check(m.property(m.array(m.nat()), (a) => a.length < 3), { seed: 1 }).counterexample',
+    'await m.assert(m.property(m.array(m.nat()), (a) => a.length < 3), { seed: 1 }).catch((e) => e.message)',
   ],
   ['pure-rand', 'lib/esm/generator/xoroshiro128plus.js', 'm.xoroshiro128plus(7).next()'],
   [

@@ -3,6 +3,10 @@ import * as fc from 'fast-check';
 import { fuzz } from 'raft-sim';
 import { expectSafe, runs } from 'raft-sim/property';
 
+/** Returns the error of the predicate, if the property fails. */
+const errorOf = (property) =>
+  fc.assert(property, { numRuns: 2, seed: 1 }).catch((error) => error.cause);
+
 let warnings = [];
 process.emitWarning = (text) => void warnings.push(text);
 
@@ -15,7 +19,7 @@ for (const name of process.argv.slice(2)) {
     expectSafe(run);
   });
   warnings = [];
-  const { errorInstance: error } = fc.check(property, { numRuns: 2, seed: 1 });
+  const error = await errorOf(property);
   // A property warns once a promise has settled.
   await Promise.resolve();
   const told = { warnings, error: error?.message };
@@ -24,7 +28,7 @@ for (const name of process.argv.slice(2)) {
   warnings = [];
   // A copy of the configuration is a new test, which has not been warned yet.
   const accepting = runs({ ...config }, { servers: 3, failures: null, untested });
-  const { failed } = fc.check(fc.property(accepting, expectSafe), { numRuns: 2, seed: 1 });
+  const failed = (await errorOf(fc.property(accepting, expectSafe))) !== undefined;
   await Promise.resolve();
   accounts[name] = { seeds, summary, property: told, accepting: { failed, warnings } };
 }

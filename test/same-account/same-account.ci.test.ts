@@ -152,7 +152,7 @@ describe('a test that takes only `scenario` and `without` from the configuration
     import config from './raft-sim.config.mjs';
     const { scenario, without } = config;
     const anyRun = runs(raft, { scenario, without, failures: null });
-    fc.assert(fc.property(anyRun, expectSafe), { numRuns: 20, includeErrorInReport: true });`;
+    await fc.assert(fc.property(anyRun, expectSafe), { numRuns: 20, plugins: [fc.defaultReporter({ includeErrorInReport: true })] });`;
 
   test.each([
     ['is defined', `defineConfig({ peer: raft, invariants })`, 'Nobody Leads'],

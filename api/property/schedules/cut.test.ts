@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Sequence } from '../../../sim/random/choose.ts';
 import type { Link } from '../../../sim/schedule/fault.ts';
 import { drawPartition } from '../../../sim/faults/partition-shapes.ts';
@@ -8,8 +8,8 @@ import { cutFromLinks, cutLinks, cutShape } from './cut.ts';
 const sorted = (links: readonly Link[]): string[] =>
   links.map(([from, to]) => `${from}>${to}`).toSorted();
 
-test('a cut contains the links that it was built from', () => {
-  fc.assert(
+test('a cut contains the links that it was built from', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 9 }), (low, peers) => {
       const { links } = drawPartition(new Sequence({ high: 0, low }, 'test'), peers);
       expect(sorted(cutLinks(cutFromLinks(links, peers), peers))).toEqual(sorted(links));

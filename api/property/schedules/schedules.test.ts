@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FaultKind } from '../../../sim/schedule/fault.ts';
 import { drawSwarm, EVERYTHING } from '../../../sim/faults/swarm.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
@@ -9,6 +9,7 @@ import {
   printScheduleFile,
 } from '../../../sim/schedule/file/schedule-file.ts';
 import { ADVERSARIES } from '../../../sim/schedule/config.ts';
+import { checkProperty } from '../../../test/check-property.ts';
 import { emptySchedule } from './empty.ts';
 import type { ScheduleOptions } from './options.ts';
 import { schedules } from './schedules.ts';
@@ -59,20 +60,20 @@ function expectValid(schedule: Schedule): void {
   if (JSON.stringify(back) !== JSON.stringify(schedule)) expect(back).toEqual(schedule);
 }
 
-const sample = (options: ScheduleOptions, numRuns: number): Schedule[] =>
+const sample = (options: ScheduleOptions, numRuns: number): Promise<Schedule[]> =>
   fc.sample(schedules(options), { numRuns, seed: 7 });
 
 describe('a generated schedule', () => {
-  test.each(leading(OPTIONS, 4))('is a valid schedule file and plain data: %j', (options) => {
-    fc.assert(fc.property(schedules(options), expectValid));
+  test.each(leading(OPTIONS, 4))('is a valid schedule file and plain data: %j', async (options) => {
+    await fc.assert(fc.property(schedules(options), expectValid));
   });
 
-  test.each(OPTIONS)('is a pure function of the seed of fast-check: %j', (options) => {
-    expect(sample(options, 5)).toEqual(sample(options, 5));
+  test.each(OPTIONS)('is a pure function of the seed of fast-check: %j', async (options) => {
+    expect(await sample(options, 5)).toEqual(await sample(options, 5));
   });
 
-  test('has everything that the options allow', () => {
-    const all = sample({}, 300);
+  test('has everything that the options allow', async () => {
+    const all = await sample({}, 300);
     const kinds = new Set(all.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
     expect([...kinds].toSorted()).toEqual([...EVERYTHING.faults].toSorted());
     const configs = all.map(({ config }) => config);
@@ -97,9 +98,9 @@ describe('a generated schedule', () => {
     }
   });
 
-  test('has nothing that the options forbid', () => {
+  test('has nothing that the options forbid', async () => {
     const faults: FaultKind[] = ['crash', 'partition'];
-    const drawn = sample(
+    const drawn = await sample(
       {
         faults,
         peers: { min: 3, max: 4 },
@@ -138,9 +139,9 @@ describe('a generated schedule', () => {
 });
 
 describe('the shrunk schedule', () => {
-  test.each(OPTIONS)('is the empty schedule, if everything fails: %j', (options) => {
+  test.each(OPTIONS)('is the empty schedule, if everything fails: %j', async (options) => {
     for (let seed = 0; seed < 10; seed++) {
-      const result = fc.check(
+      const result = await checkProperty(
         fc.property(schedules(options), () => false),
         { seed },
       );
@@ -148,7 +149,7 @@ describe('the shrunk schedule', () => {
     }
   });
 
-  nightlyTest.each(OPTIONS)('is valid and plain at every step: %j', (options) => {
+  nightlyTest.each(OPTIONS)('is valid and plain at every step: %j', async (options) => {
     const seen: Schedule[] = [];
     // Values fail at random, so shrinking takes many paths.
     let random = 1;
@@ -159,19 +160,19 @@ describe('the shrunk schedule', () => {
       return random % 3 !== 0 || schedule.faults.length < seen.length % 3;
     };
     for (let seed = 1; seed <= sized({ check: 8, nightly: 20 }); seed++) {
-      fc.check(fc.property(schedules(options), isFine), { seed });
+      await checkProperty(fc.property(schedules(options), isFine), { seed });
     }
     expect(seen.length).toBeGreaterThan(100);
     // Not during shrinking: a violation would be another reason to fail.
     seen.forEach(expectValid);
   });
 
-  test('keeps what makes it fail, and nothing else', () => {
+  test('keeps what makes it fail, and nothing else', async () => {
     const fails = ({ config, faults }: Schedule): boolean =>
       config.peers < 3 ||
       config.network.lossPpm === 0 ||
       !faults.some((fault) => fault.kind === 'partition' && fault.links.length >= 4);
-    const { counterexample } = fc.check(fc.property(schedules(), fails), { seed: 1 });
+    const { counterexample } = await checkProperty(fc.property(schedules(), fails), { seed: 1 });
     const empty = emptySchedule();
     const [{ config, faults }] = counterexample!;
     const { network } = config;
@@ -192,30 +193,32 @@ describe('the shrunk schedule', () => {
 
 describe('examples', () => {
   /** The schedule to which an example shrinks if every schedule fails. */
-  const shrunk = (example: Schedule): unknown =>
-    fc.check(
-      fc.property(schedules(), () => false),
-      { examples: [[example]], numRuns: 1, seed: 1 },
+  const shrunk = async (example: Schedule): Promise<unknown> =>
+    (
+      await checkProperty(
+        fc.property(schedules(), () => false),
+        { examples: [[example]], numRuns: 1, seed: 1 },
+      )
     ).counterexample;
 
-  test('of the simulator’s own fuzzing shrink to the empty schedule', () => {
+  test('of the simulator’s own fuzzing shrink to the empty schedule', async () => {
     for (let low = 1; low <= 40; low++) {
       const seed = { high: -5, low };
       const example = { scenario: 'chaos', seed, ...drawSwarm(seed, 1 + (low % 7), EVERYTHING) };
-      expect(shrunk(example)).toEqual([
+      expect(await shrunk(example)).toEqual([
         { ...emptySchedule(), scenario: 'chaos', seed: { high: 0, low: 0 } },
       ]);
     }
   });
 
-  test('that cannot be simplified stay unchanged', () => {
+  test('that cannot be simplified stay unchanged', async () => {
     const empty = emptySchedule();
     const decided: Schedule = {
       ...empty,
       config: { ...empty.config, clients: { ...empty.config.clients, count: 0 } },
       decisions: [{ do: 'timeout', node: 1, timer: 'election' }],
     };
-    expect(shrunk(decided)).toEqual([decided]);
+    expect(await shrunk(decided)).toEqual([decided]);
   });
 });
 

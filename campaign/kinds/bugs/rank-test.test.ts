@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { holm, mannWhitney, varghaDelaney } from './statistics.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
@@ -54,8 +54,8 @@ describe('the Mann-Whitney test', () => {
     );
   });
 
-  test('matches full enumeration, in both argument orders', () => {
-    fc.assert(
+  test('matches full enumeration, in both argument orders', async () => {
+    await fc.assert(
       fc.property(few, few, (a, b) => {
         const p = mannWhitney(a, b);
         expect(p).toBeCloseTo(bruteForce(a, b), 10);
@@ -77,8 +77,8 @@ describe('the Mann-Whitney test', () => {
     expect(mannWhitney(same, same)).toBe(1);
   });
 
-  ciTest('approximates the exact value closely', () => {
-    fc.assert(
+  ciTest('approximates the exact value closely', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 500 }), { minLength: 30, maxLength: 30 }),
         (a) => {
@@ -100,8 +100,8 @@ describe('A12', () => {
     expect(varghaDelaney([Infinity], [Infinity])).toBe(0.5);
   });
 
-  test('sums to 1 over both argument orders', () => {
-    fc.assert(
+  test('sums to 1 over both argument orders', async () => {
+    await fc.assert(
       fc.property(few, few, (a, b) => {
         expect(varghaDelaney(a, b) + varghaDelaney(b, a)).toBeCloseTo(1, 12);
       }),
@@ -116,9 +116,9 @@ describe("Holm's correction", () => {
     expect(holm([])).toEqual([]);
   });
 
-  test('never lowers a value, preserves order, and is no stricter than Bonferroni', () => {
+  test('never lowers a value, preserves order, and is no stricter than Bonferroni', async () => {
     const values = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(values, (ps) => {
         const corrected = holm(ps);
         ps.forEach((p, i) => {

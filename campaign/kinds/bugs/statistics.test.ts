@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   geometricMean,
   geometricMeanInterval,
@@ -17,8 +17,8 @@ describe('means', () => {
     expect(geometricMean([1, 10, 100])).toBeCloseTo(10, 12);
   });
 
-  test('the geometric mean never exceeds the arithmetic mean', () => {
-    fc.assert(
+  test('the geometric mean never exceeds the arithmetic mean', async () => {
+    await fc.assert(
       fc.property(events, (values) => {
         expect(geometricMean(values)).toBeLessThanOrEqual(mean(values) * (1 + 1e-12));
       }),
@@ -35,8 +35,8 @@ describe('the median', () => {
     expect(censoredMedian([], 1)).toBeNull();
   });
 
-  test('splits the trials', () => {
-    fc.assert(
+  test('splits the trials', async () => {
+    await fc.assert(
       fc.property(events, fc.nat(40), (found, lost) => {
         const trials = found.length + lost;
         const median = censoredMedian(found, trials);
@@ -63,8 +63,8 @@ describe("Wilson's interval", () => {
     expect(interval.high).toBeCloseTo(high, 10);
   });
 
-  test('contains the proportion, and is symmetric', () => {
-    fc.assert(
+  test('contains the proportion, and is symmetric', async () => {
+    await fc.assert(
       fc.property(fc.nat(100), fc.nat(100), (found, lost) => {
         fc.pre(found + lost > 0);
         const { low, high } = wilson(found, found + lost);
@@ -99,8 +99,8 @@ describe('the bootstrap interval', () => {
     expect(Math.abs(high - (49.5 + 1.96 * 2.887))).toBeLessThan(0.5);
   });
 
-  test('lies within the values, usually contains their mean, and is deterministic', () => {
-    fc.assert(
+  test('lies within the values, usually contains their mean, and is deterministic', async () => {
+    await fc.assert(
       fc.property(events, (values) => {
         const { low, high } = meanInterval(values);
         expect(low).toBeGreaterThanOrEqual(Math.min(...values));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { raft } from '../../../raft/index.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { formatSeed, parseSeed } from '../../../sim/random/choose.ts';
@@ -181,8 +181,8 @@ describe('the seeds of trials', () => {
   }: typeof id extends fc.Arbitrary<infer T> ? T : never): string =>
     formatSeed(trialSeed(series, repetition, bug, run));
 
-  test('are ordinary seeds, never shared by two trials for a bug in any series', () => {
-    fc.assert(
+  test('are ordinary seeds, never shared by two trials for a bug in any series', async () => {
+    await fc.assert(
       fc.property(id, id, (a, b) => {
         expect(parseSeed(seedOf(a))).toBeDefined();
         const isSame = a.series === b.series && a.repetition === b.repetition && a.run === b.run;

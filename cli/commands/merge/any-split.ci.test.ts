@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import { createRaftPeer } from '../../../raft/index.ts';
 import { testPeer } from '../../../scenarios/subject.ts';
@@ -119,7 +119,7 @@ describe.each(leading(Object.entries(CAMPAIGNS), 1, 1))(
       const unsplit = temporaryFolder();
       const whole = await told(`${command} --results ${unsplit} ${alone}`, unsplit, files);
       await fc.assert(
-        fc.asyncProperty(parts, places, turns, async (count, order, stops) => {
+        fc.property(parts, places, turns, async (count, order, stops) => {
           const results = temporaryFolder();
           for (let index = 1; index <= count; index++) {
             // Results are read in the order of their names.

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fakeRun } from '../testing/fake-run.ts';
 import { FIELDS, parseFilter } from './filter.ts';
 
@@ -136,8 +136,8 @@ describe('filters', () => {
     for (const [example] of FIELDS) expect(parseFilter(example, 3).kind).toBe('some');
   });
 
-  test('any input gives a result', () => {
-    fc.assert(
+  test('any input gives a result', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         expect(['all', 'some', 'wrong']).toContain(parseFilter(text, 3).kind);
       }),

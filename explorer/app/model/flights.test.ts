@@ -1,14 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Flights, STUB } from './flights.ts';
 
 describe('messages in flight', () => {
-  test('are found in every range that they cross, in send order', () => {
+  test('are found in every range that they cross, in send order', async () => {
     const message = fc.record({
       sentIn: fc.integer({ min: -1, max: 60 }),
       delays: fc.array(fc.integer({ min: 1, max: 50 }), { maxLength: 2 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(message, { maxLength: 40 }),
         fc.integer({ min: 0, max: 110 }),

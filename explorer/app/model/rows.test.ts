@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ROW, Rows, findFolds, topToShow } from './rows.ts';
 
 const folds = [
@@ -45,8 +45,8 @@ describe('rows', () => {
     expect(rows.eventAt(-5)).toBe(0);
   });
 
-  test('converts between events and rows in both directions, for any folds', () => {
-    fc.assert(
+  test('converts between events and rows in both directions, for any folds', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 1, max: 40 })), (places) => {
         const sorted = places.sort((a, b) => a - b).map((before) => ({ before, gapUs: 1 }));
         const rows = new Rows(41, sorted);
@@ -87,9 +87,9 @@ describe('scrolling to the selection', () => {
     expect(topToShow(5_000, 300, 400, 10_000)).toBe(5_000 - 160);
   });
 
-  test('always ends with the row in the pane', () => {
+  test('always ends with the row in the pane', async () => {
     const rows = fc.integer({ min: 1, max: 5_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(rows, rows, rows, fc.integer({ min: 2 * ROW, max: 900 }), (a, b, old, height) => {
         const total = Math.max(a, b) * ROW;
         const y = (Math.min(a, b) - 1) * ROW;

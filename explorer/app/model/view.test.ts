@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseHash, printHash, TABS, type View } from './view.ts';
 
 const PLAIN: View = {
@@ -30,7 +30,7 @@ describe('the link', () => {
     ).toBe('#event=811&sel=n2&msg=77&f=type:AppendEntries%20a%26b%3Dc&tab=log&causes=1');
   });
 
-  test('round-trips any view', () => {
+  test('round-trips any view', async () => {
     const views = fc.record({
       at: fc.integer({ min: 0, max: 999_999_999 }),
       server: fc.integer({ min: 0, max: 9 }),
@@ -42,7 +42,7 @@ describe('the link', () => {
       range: fc.option(fc.tuple(fc.nat(9), fc.integer({ min: 9, max: 999 }))),
       branch: fc.string(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(views, (view) => {
         expect({ ...PLAIN, ...parseHash(printHash(view)) }).toEqual(view);
       }),

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
 import { OpenFiles } from '../../files/open-files.ts';
@@ -197,7 +197,7 @@ const INVALID = [
         const folder = temporaryFolder();
         const sequences = fc.array(calls, { maxLength: 40, size: 'max' });
         await fc.assert(
-          fc.asyncProperty(sequences, (sequence) => compare(folder, sequence)),
+          fc.property(sequences, (sequence) => compare(folder, sequence)),
           { seed: 1, numRuns: sized({ check: 15, ci: 80, nightly: 5_000 }) },
         );
       },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { exitCodeFor } from '../../../cli/output/exit-codes.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
@@ -231,11 +231,11 @@ describe('detects tampering with', () => {
   });
 });
 
-ciTest('reading a corrupted trace either succeeds or throws a typed error', () => {
+ciTest('reading a corrupted trace either succeeds or throws a typed error', async () => {
   const window = printTrace(traceOf(SMALL, { from: 120, to: 180 }));
   const lines = window.trimEnd().split('\n');
   const outcomes = new Map<string, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(lines.length - 1),
       fc.nat(),

@@ -1,6 +1,6 @@
 /** The messages and commands of a trace: they come back equal, and cost only what is new in them. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Cluster } from '../../../api/cluster/index.ts';
 import { exactKey } from '../../../lib/values/value-text.ts';
 import { raft } from '../../../raft/index.ts';
@@ -52,8 +52,8 @@ function stored(bodies) {
   return { bytes: texts.join().length, read };
 }
 
-test('every kind of value comes back equal, with the same verdict', () => {
-  fc.assert(
+test('every kind of value comes back equal, with the same verdict', async () => {
+  await fc.assert(
     fc.property(anyData, fc.boolean(), (value, fails) => {
       const peer = carrying(value);
       const recording = recordingWith(peer, { value }, ...(fails ? ['fail'] : []));
@@ -76,10 +76,10 @@ test('every kind of value comes back equal, with the same verdict', () => {
   );
 });
 
-test('long values that resemble each other come back equal', () => {
+test('long values that resemble each other come back equal', async () => {
   const lists = fc.array(anyData, { minLength: 20, maxLength: 30 });
   const cuts = fc.array(fc.tuple(fc.nat(20), fc.nat(10)), { minLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(lists, cuts, (items, places) => {
       const bodies = places.map(([at, count]) => items.toSpliced(at, count));
       expect(exactKey(stored(bodies).read)).toBe(exactKey(bodies));

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { exitCodeFor } from '../../../cli/output/exit-codes.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { formatSeed } from '../../random/choose.ts';
 import { CALM_CONFIG } from '../config.ts';
@@ -105,7 +105,7 @@ describe('a schedule file', () => {
     expect(parseScheduleFile(text, 'x.json')).toEqual(good);
   });
 
-  test('round-trips for any generated schedule', () => {
+  test('round-trips for any generated schedule', async () => {
     const hash = fc.stringMatching(/^[0-9a-f]{16}$/);
     const expectation: fc.Arbitrary<Expectation | null> = fc.option(
       fc.record({
@@ -121,7 +121,7 @@ describe('a schedule file', () => {
           .map((hashes) => hashes.map((each, i) => [i * 1000 + 1000, each] as const)),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.integer(),
@@ -580,13 +580,13 @@ describe('a damaged file', () => {
     }
   }
 
-  test('causes only typed errors (changed characters)', () => {
+  test('causes only typed errors (changed characters)', async () => {
     const change = fc.record({
       at: fc.nat(text.length - 1),
       remove: fc.integer({ min: 0, max: 20 }),
       insert: fc.oneof(anyText(5), fc.constantFrom('{', '[', '"', '\\', ',', '1e999', 'null', '-')),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 4 }), (changes) => {
         let damaged = text;
         for (const { at, remove, insert } of changes) {
@@ -598,9 +598,9 @@ describe('a damaged file', () => {
     );
   });
 
-  test('causes only typed errors (changed values)', () => {
+  test('causes only typed errors (changed values)', async () => {
     const paths = pathsOf(JSON.parse(text) as unknown);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...paths), fc.jsonValue({ maxDepth: 3 }), (path, value) => {
         expect(outcome(withField(path, value))).toMatch(/^(read|E_[A-Z_]+)$/);
       }),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Cluster } from '../../../api/cluster/cluster.ts';
 import { exactKey } from '../../../lib/values/value-text.ts';
 import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
@@ -47,8 +47,8 @@ function expectRecordedVerdict(peer, text) {
   return schedule;
 }
 
-test('a scripted command of any data keeps its value and its verdict', () => {
-  fc.assert(
+test('a scripted command of any data keeps its value and its verdict', async () => {
+  await fc.assert(
     fc.property(anyData, (value) => {
       const peer = peerFor(value);
       const schedule = proposing({ put: value });
@@ -59,16 +59,16 @@ test('a scripted command of any data keeps its value and its verdict', () => {
   );
 });
 
-test('a generated operation of any value keeps its verdict, and one of data even if it is no longer drawn', () => {
+test('a generated operation of any value keeps its verdict, and one of data even if it is no longer drawn', async () => {
   const generated = (value) => {
     const peer = peerFor(value, () => ({ put: value }));
     return [peer, textOf(peer, proposing(commandOf(1, 1)))];
   };
-  fc.assert(
+  await fc.assert(
     fc.property(anyValue, (value) => void expectRecordedVerdict(...generated(value))),
     RUNS,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anyData, (value) => {
       const request = ({ word }) => (word < 4 ? { put: value } : { put: 'other' });
       expectRecordedVerdict(peerFor(value, request), generated(value)[1]);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
@@ -37,8 +37,8 @@ function withoutHeal(schedule: Schedule): Schedule {
 }
 
 describe.each(WALKS)('a walk with strategy $name', (strategy) => {
-  nightlyTest('is deterministic, and the correct peer never fails in it', () => {
-    fc.assert(
+  nightlyTest('is deterministic, and the correct peer never fails in it', async () => {
+    await fc.assert(
       fc.property(seeds, fc.integer({ min: 1, max: 7 }), (seed, peers) => {
         const schedule = drawn(strategy, seed, peers);
         const { violation, limit, hash } = runSchedule(raft, schedule);
@@ -49,9 +49,9 @@ describe.each(WALKS)('a walk with strategy $name', (strategy) => {
     );
   });
 
-  ciTest('replays as decisions with the same hash, whatever the peer', () => {
+  ciTest('replays as decisions with the same hash, whatever the peer', async () => {
     const peers: Peer[] = [raft, ...PLANTED_BUGS.map(({ peer }) => peer)];
-    fc.assert(
+    await fc.assert(
       fc.property(seeds, fc.constantFrom(...peers), (seed, peer) => {
         const schedule = withoutHeal(drawn(strategy, seed, 3));
         const written = toDecisions(peer, schedule).schedule;
@@ -65,9 +65,9 @@ describe.each(WALKS)('a walk with strategy $name', (strategy) => {
 
   nightlyTest(
     'replays as decisions with the same hash on connections that occasionally break',
-    () => {
+    async () => {
       let breaks = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(seeds, fc.constantFrom<Peer>(raft, told, logStreaming), (seed, peer) => {
           const walk = drawn(strategy, seed, 3);
           const schedule = withoutHeal({ ...walk, ...onConnections(walk) });
@@ -83,8 +83,8 @@ describe.each(WALKS)('a walk with strategy $name', (strategy) => {
     },
   );
 
-  ciTest('resumes identically from any checkpoint', () => {
-    fc.assert(
+  ciTest('resumes identically from any checkpoint', async () => {
+    await fc.assert(
       fc.property(seeds, fc.nat(300), (seed, position) => {
         const schedule = drawn(strategy, seed, 3);
         const simulation = simulate({ peer: raft, ...schedule });

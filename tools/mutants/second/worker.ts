@@ -58,7 +58,7 @@ async function peerOf(code: string): Promise<Peer> {
 async function work({ code, scenario, seed, skipped, count }: Job): Promise<void> {
   const untested = ['reads', 'membership changes', 'claims'] as const;
   try {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       runs(await peerOf(code), { scenario, failures: null, untested }),
       async (run) => {
         const report = reportOf(run);
@@ -66,7 +66,14 @@ async function work({ code, scenario, seed, skipped, count }: Job): Promise<void
         return typeof report === 'string';
       },
     );
-    await fc.check(property, { seed, path: String(skipped), numRuns: count, endOnFailure: true });
+    // The predicate has sent any failure, so no reporter is needed.
+    await fc.assert(property, {
+      seed,
+      path: String(skipped),
+      numRuns: count,
+      endOnFailure: true,
+      noDefaultPlugins: true,
+    });
   } catch (error) {
     // These errors fail a user's property too.
     if (error instanceof NothingProven)
