@@ -12,7 +12,10 @@ void test('the model accepts every answer, and no token is granted twice', async
     const grants = run.history.filter(({ input, output }) => input.f === 'acquire' && output);
     assert.equal(new Set(grants.map(({ output }) => output)).size, grants.length);
   });
-  await fc.assert(property, { numRuns: 300, includeErrorInReport: true });
+  await fc.assert(property, {
+    numRuns: 300,
+    plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+  });
 });
 
 void test('a snapshot keeps all that answers depend on', async () => {

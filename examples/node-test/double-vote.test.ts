@@ -12,6 +12,6 @@ void test('is safe, whatever happens', async () => {
   await fc.assert(
     fc.property(runs(doubleVote, { peerModule }), expectSafe),
     // Otherwise the counterexample is only in the error's cause, which some reporters omit.
-    { seed: 1, includeErrorInReport: true },
+    { seed: 1, plugins: [fc.defaultReporter({ includeErrorInReport: true })] },
   );
 });

@@ -7,6 +7,6 @@ import { raft } from 'raft-sim/raft';
 void test('is safe, and recovers, whatever happens', async () => {
   await fc.assert(fc.property(runs(raft), expectSafe), {
     numRuns: 200,
-    includeErrorInReport: true,
+    plugins: [fc.defaultReporter({ includeErrorInReport: true })],
   });
 });

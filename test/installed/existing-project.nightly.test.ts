@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { writeFiles } from '../write-files.ts';
 import { newUser } from './installed.ts';
 
-const TOOLS = ['typescript@5.9', '@types/node@20', 'tsx@4', 'fast-check@4'];
+const TOOLS = ['typescript@5.9', '@types/node@20', 'tsx@4'];
 const TIMEOUT_MS = 600_000;
 
 /** Without `include`, the compiler takes every file, and rejects those outside `rootDir`. */
@@ -18,6 +18,7 @@ const OPTIONS = {
   outDir: 'dist',
 };
 
+/** Written for fast-check 4, whose `assert` and `sample` are synchronous. */
 const PROPERTY = `import { join } from 'node:path';
 import fc from 'fast-check';
 import { hostRaft } from 'raft-sim/host';
@@ -38,9 +39,19 @@ test('is safe', () => {
 test(
   'CommonJS with ts-jest: `init` breaks nothing, and a property test runs',
   async () => {
-    const user = await newUser(...TOOLS, 'jest@30', 'ts-jest@29', '@swc/jest', '@swc/core');
+    const user = await newUser(
+      ...TOOLS,
+      'fast-check@4',
+      'jest@30',
+      'ts-jest@29',
+      '@swc/jest',
+      '@swc/core',
+    );
     const project = writeFiles(join(user.folder, 'project'), {
-      'package.json': { scripts: { test: 'jest', build: 'tsc' } },
+      'package.json': {
+        scripts: { test: 'jest', build: 'tsc' },
+        devDependencies: { 'fast-check': '4' },
+      },
       'jest.config.json': { preset: 'raft-sim', transform: { '\\.tsx?$': 'ts-jest' } },
       'tsconfig.json': {
         compilerOptions: {
@@ -67,7 +78,7 @@ test(
 test(
   'ES modules with Vitest: `init --directory` breaks nothing',
   async () => {
-    const user = await newUser(...TOOLS, 'vitest@4');
+    const user = await newUser(...TOOLS, 'fast-check@5', 'vitest@4');
     const project = writeFiles(join(user.folder, 'project'), {
       'package.json': { type: 'module', scripts: { test: 'vitest run', build: 'tsc --noEmit' } },
       'tsconfig.json': { compilerOptions: { ...OPTIONS, module: 'nodenext' } },

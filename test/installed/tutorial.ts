@@ -73,7 +73,7 @@ export function followClassTutorial(user: User): Promise<void> {
   });
 }
 
-/** A reader's fast-check draws a new seed each time. The pages show the output for its seed 1. */
+/** A reader's fast-check draws a new seed each time. The pages show the output for its seed 4. */
 export function withFixedSeed(test: string): string {
   const most = sized({ check: 30, nightly: 500 });
   return test.replace(

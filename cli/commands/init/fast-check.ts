@@ -1,10 +1,9 @@
-/** Fits the templates, which are written for fast-check 4, to a project that has a later version. */
+/** Fits the templates, which are written for fast-check 5, to a project that needs version 4. */
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 
-/** Whether the project in `directory`, which depends on `range` of fast-check, has version 5 or later. */
-export function hasFastCheck5(directory: string, range: string | undefined): boolean {
-  if (range === undefined) return false;
+/** Whether the project in `directory`, which depends on `range` of fast-check, has version 4. */
+export function hasFastCheck4(directory: string, range: string): boolean {
   let version = range;
   try {
     const load = createRequire(resolve(directory, 'package.json'));
@@ -12,13 +11,10 @@ export function hasFastCheck5(directory: string, range: string | undefined): boo
   } catch {
     // It is not installed yet, so the range decides.
   }
-  return Number(/\d+/.exec(version)?.[0]) >= 5;
+  return Number(/\d+/.exec(version)?.[0]) < 5;
 }
 
-/** In version 5, `includeErrorInReport` is an option of the reporter. */
-export function testForFastCheck5(text: string): string {
-  return text.replaceAll(
-    'includeErrorInReport: true',
-    'noDefaultPlugins: true, plugins: [fc.defaultReporter({ $& })]',
-  );
+/** In version 4, `includeErrorInReport` is an option of `fc.assert`. */
+export function testForFastCheck4(text: string): string {
+  return text.replaceAll(/plugins: \[fc\.defaultReporter\(\{ (.*) \}\)\]/g, '$1');
 }

@@ -6,7 +6,6 @@ import { jestCommand } from '../../../project/files/jest-setup.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { writeFiles, type Files } from '../../../test/write-files.ts';
-import { hasFastCheck5 } from './fast-check.ts';
 import { runnerOf, testFor } from './runner.ts';
 import { writeScaffold } from './scaffold.ts';
 
@@ -67,12 +66,13 @@ describe("a project's own Jest", () => {
       name: 'jest',
       joinsSuite: true,
       script: 'jest',
-      devDependencies: { '@jest/globals': '29' },
+      devDependencies: { '@jest/globals': '29', 'fast-check': '^4.0.0' },
       files: {},
       fit: {
         testPath: 'raft.test.ts',
         savedTests: 'scenarios/regressions',
         extension: '',
+        isModule: false,
         pragma: '',
         ...fit,
       },
@@ -97,6 +97,7 @@ describe("a project's own Jest", () => {
       { 'node_modules/fast-check/package.json': { version: '5.0.0' } },
       true,
     ],
+    [{}, { 'fast-check': '^4.0.0' }, {}, true],
     [{}, { vitest: '3' }, {}, false],
     [{ testMatch: ['**/*.js'] }, {}, {}, false],
     [{ testMatch: ['**/raft.test.ts'] }, {}, {}, false],
@@ -135,8 +136,9 @@ describe("a project's own Jest", () => {
     const { type, devDependencies } = JSON.parse(read('package.json'));
     expect([type, devDependencies]).toMatchObject([
       undefined,
-      { '@jest/globals': '*', typescript: '^5.9.0' },
+      { '@jest/globals': '*', 'fast-check': '^4.0.0', typescript: '^5.9.0' },
     ]);
+    expect(read('lib/raft.test.ts')).not.toContain('defaultReporter');
     expect(JSON.parse(read('tsconfig.raft-sim.json')).include).toEqual([
       'lib/scenarios/regressions',
       '**/*.sim.*',
@@ -163,6 +165,9 @@ describe("a project's own Jest", () => {
       "import { raft as tested } from '../peer.js';",
       "const schedule = new URL('./bug%231.json', import.meta.url);",
     ]);
+    writeScaffold('pure', root);
+    expect(readFileSync(join(root, 'package.json'), 'utf8')).toMatch(/"fast-check": ?"\^5\./);
+    expect(readFileSync(join(root, 'raft.test.ts'), 'utf8')).toContain('defaultReporter');
   });
 });
 
@@ -213,23 +218,33 @@ test('a', () => expect(sum(1, 2)).toBe(3));`);
 });
 
 test.each([
-  ['>=4', '5.0.0', true],
-  ['*', '10.1.0', true],
-  ['5 || 4', '4.9.0', false],
-  [undefined, '5.0.0', false],
+  ['>=4', '5.0.0', 5],
+  ['*', '10.1.0', 5],
+  ['5 || 4', '4.9.0', 4],
+  ['^4.0.0', undefined, 4],
+  ['latest', undefined, 5],
+  [undefined, '4.9.0', 5],
 ])(
-  'the range %p of fast-check with %s installed counts as version 5: %p',
-  (range, version, expected) => {
-    const root = folderWith({
-      'package.json': { devDependencies: { 'fast-check': range } },
-      'node_modules/fast-check/package.json': { version },
-    });
-    expect(hasFastCheck5(root, range)).toBe(expected);
-    writeScaffold('pure', root);
-    expect(
-      readFileSync(join(root, 'raft.test.ts'), 'utf8').includes(
-        'fc.defaultReporter({ includeErrorInReport: true })',
-      ),
-    ).toBe(expected);
+  'the range %p of fast-check with %s installed gets tests for version %i',
+  (range, version, major) => {
+    for (const template of ['pure', 'class'] as const) {
+      const root = folderWith({
+        'package.json': { devDependencies: { 'fast-check': range } },
+        ...(version && { 'node_modules/fast-check/package.json': { version } }),
+      });
+      const tests = writeScaffold(template, root).written.filter((path) =>
+        path.endsWith('.test.ts'),
+      );
+      const options = tests.flatMap(
+        (path) => readFileSync(path, 'utf8').match(/(?=\S).*includeError.*/g) ?? [],
+      );
+      expect([...new Set(options)]).toEqual([
+        major === 4
+          ? 'includeErrorInReport: true,'
+          : 'plugins: [fc.defaultReporter({ includeErrorInReport: true })],',
+      ]);
+      const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+      expect(devDependencies['fast-check']).toBe(range ?? '^5.0.0');
+    }
   },
 );

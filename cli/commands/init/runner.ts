@@ -4,7 +4,7 @@ import { dirname, join, posix, relative, sep } from 'node:path';
 import { CORPUS_DIRECTORY } from '../../../campaign/corpus/regressions.ts';
 import { OWN_CONFIGS } from '../../../campaign/corpus/test-file.ts';
 import { jestCommand, placeJestTest, type JestTest } from '../../../project/files/jest-setup.ts';
-import { hasFastCheck5 } from './fast-check.ts';
+import { hasFastCheck4 } from './fast-check.ts';
 
 export interface Runner {
   readonly name: 'jest' | 'vitest';
@@ -20,7 +20,7 @@ export interface Runner {
 }
 
 /** The paths are relative to the project, with forward slashes. */
-interface Fit extends Pick<JestTest, 'extension' | 'pragma'> {
+interface Fit extends Pick<JestTest, 'extension' | 'isModule' | 'pragma'> {
   readonly testPath: string;
   /** The folder in which `save` will write its tests. */
   readonly savedTests: string;
@@ -60,8 +60,13 @@ export function runnerOf(project: Project): Runner | null {
   const globals = { '@jest/globals': /(?<=^[~^]?)\d+/.exec(packages[name]!)?.[0] ?? '*' };
   const fit = name === 'jest' && names.length === 1 ? fitOf(project) : null;
   if (fit !== null) {
-    // ts-jest needs the compiler's JavaScript API, which TypeScript 7 lacks.
-    const devDependencies = { ...globals, ...('ts-jest' in packages && { typescript: '^5.9.0' }) };
+    const devDependencies = {
+      ...globals,
+      // ts-jest needs the compiler's JavaScript API, which TypeScript 7 lacks.
+      ...('ts-jest' in packages && { typescript: '^5.9.0' }),
+      // fast-check 5 is only an ES module, which a test in CommonJS cannot load.
+      ...(!fit.isModule && { 'fast-check': '^4.0.0' }),
+    };
     const script = jestCommand(realpathSync(directory));
     return { name, joinsSuite: true, script, devDependencies, files: {}, fit };
   }
@@ -107,10 +112,11 @@ function fitOf({ directory, packages }: Project): Fit | null {
   if (transformer.includes('babel-jest') && !('@babel/preset-typescript' in packages)) return null;
   const swcrc = join(root, '.swcrc');
   if (existsSync(swcrc) && !readFileSync(swcrc, 'utf8').includes('"typescript"')) return null;
-  // fast-check 5 is only an ES module.
-  if (!isModule && hasFastCheck5(root, packages['fast-check'])) return null;
+  const range = packages['fast-check'];
+  if (!isModule && range !== undefined && !hasFastCheck4(root, range)) return null;
   const near = (path: string): string => relative(root, path).replaceAll(sep, '/');
-  return { testPath: near(test.path), savedTests: near(dirname(saved.path)), extension, pragma };
+  const savedTests = near(dirname(saved.path));
+  return { testPath: near(test.path), savedTests, extension, isModule, pragma };
 }
 
 /** A configuration that selects our tests, and keeps the aliases and plugins of the project's. */

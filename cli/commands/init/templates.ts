@@ -45,14 +45,14 @@ const SPECS = {
       'simulate:store': 'raft-sim fuzz --peer store-peer.ts --seeds 1..500',
       'simulate:wal': 'raft-sim fuzz --peer wal-peer.ts --seeds 1..200',
     },
-    devDependencies: { 'fast-check': '^4.0.0' },
+    devDependencies: { 'fast-check': '^5.0.0' },
     firstCommands: ['npm test', `${FUZZ} --seeds 1..100`],
   },
   pure: {
     summary:
       'the Raft of figure 2 in the paper, as pure functions. It has a property test for your Jest, Vitest or node:test, and one planted bug, which that test finds.',
     scripts: { simulate: 'raft-sim fuzz --seeds 1..5000' },
-    devDependencies: { 'fast-check': '^4.0.0' },
+    devDependencies: { 'fast-check': '^5.0.0' },
     usesProjectRunner: true,
     firstCommands: [
       '# The property fails until you fix the line marked THE PLANTED BUG',

@@ -17,5 +17,8 @@ void test('the store loses no acknowledged write, and answers as one copy would'
     const answered = run.history.filter(({ output }) => output !== undefined);
     assert.ok(answered.length > 0, 'the clients got answers');
   });
-  await fc.assert(property, { numRuns: 10, includeErrorInReport: true });
+  await fc.assert(property, {
+    numRuns: 10,
+    plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+  });
 });

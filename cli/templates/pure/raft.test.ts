@@ -30,5 +30,8 @@ const untested = [
 // A failure prints the command that replays it. The first one is the planted bug of the peer.
 void test('no run violates an invariant', async () => {
   const anyRun = runs(config, { untested });
-  await fc.assert(fc.property(anyRun, expectSafe), { numRuns: 500, includeErrorInReport: true });
+  await fc.assert(fc.property(anyRun, expectSafe), {
+    numRuns: 500,
+    plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+  });
 });
