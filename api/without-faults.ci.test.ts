@@ -12,7 +12,7 @@ import { run } from './run.ts';
 
 const SWALLOWED = 'Swallowed  TypeError: id is not a function (adapter.ts:10)';
 /** This run has no heal phase. */
-const PASSING_SEED = 3;
+const PASSING_SEED = 34;
 
 let peer;
 beforeAll(async () => {

@@ -1,4 +1,3 @@
-/// <reference lib="es2025.iterator" />
 import * as fc from 'fast-check';
 import { unobserved } from '../../sim/peer/printing.ts';
 

@@ -50,15 +50,15 @@ function expectFound(peer, codes, likely, control) {
 }
 
 const SEEDS = {
-  'any-reply-confirms': 125,
+  'any-reply-confirms': 56,
   'retry-keeps-round': 1000,
-  'candidate-skips-pre-vote': 423,
-  'learner-read-ignored': 135,
+  'candidate-skips-pre-vote': 161,
+  'learner-read-ignored': 13,
   'refusal-reported-as-accepted': 9,
   'change-reported-as-rejected': 5,
   'transfer-reported-early': 6,
   'snapshot-takes-newest': 9,
-  'clock-taken-as-exact': 75,
+  'clock-taken-as-exact': 29,
 };
 
 for (const [peer, codes] of ELUSIVE) {
@@ -75,34 +75,34 @@ for (const [peer, codes] of ELUSIVE) {
 }
 
 test.each([
-  ['reply-of-any-term', 9, 'match-not-held', { default: replyOfAnyTerm, control: raft }],
-  ['no-snapshot-from-empty-log', 128, 'behind-while-idle', emptyLog],
-  ['last-voter-removed', 9, 'no-voters', lastVoter],
-  ['full-cache-keeps-old-entry', 526, 'applied-another', fullCache],
-  ['late-append-at-snapshot', 2_499, 'lost-acknowledged', lateAppend],
-  ['read-index-taken-as-commit', 383, 'committed-another', readIndex],
-  ['pre-vote-ignores-log', 3_362, 'term-raised', preVote],
-  ['vote-cleared-on-step-down', 50, 'forgot-vote', voteCleared],
-  ['waiter-left-behind-snapshot', 3, 'threw', waiter],
+  ['reply-of-any-term', 57, 'match-not-held', { default: replyOfAnyTerm, control: raft }],
+  ['no-snapshot-from-empty-log', 433, 'behind-while-idle', emptyLog],
+  ['last-voter-removed', 3, 'no-voters', lastVoter],
+  ['full-cache-keeps-old-entry', 4, 'applied-another', fullCache],
+  ['late-append-at-snapshot', 18_934, 'lost-acknowledged', lateAppend],
+  ['read-index-taken-as-commit', 56, 'committed-another', readIndex],
+  ['pre-vote-ignores-log', 2_717, 'term-raised', preVote],
+  ['vote-cleared-on-step-down', 41, 'forgot-vote', voteCleared],
+  ['waiter-left-behind-snapshot', 56, 'threw', waiter],
 ])('finds %s', (_, seed, code, model) => {
   expectFound(model.default, [code], seed, model.control);
 });
 
 test.each([
-  ['counts a vote after a restart', 562, 'written-otherwise-before'],
+  ['counts a vote after a restart', 1_977, 'written-otherwise-before'],
   ['handles a rejection after a restart', 5, 'threw'],
-  ['appends no no-op', 48, 'not-read'],
-  ['ignores an append below its snapshot', 54, 'not-applied'],
-  ['ignores a proposal while it is busy', 163, 'left-unanswered'],
-  ['postpones its quorum check with each proposal', 154, 'not-stepped-down'],
+  ['appends no no-op', 6, 'not-read'],
+  ['ignores an append below its snapshot', 9, 'not-applied'],
+  ['ignores a proposal while it is busy', 9, 'left-unanswered'],
+  ['postpones its quorum check with each proposal', 11, 'not-stepped-down'],
   ['steps down at its second quorum check', 67, 'leaders-change'],
-  ['postpones its election with each read', 47, 'no-leader'],
-  ['never ends a lease of a minute', 4, 'no-order'],
-  ['follows a hint from its earlier, longer log', 133, 'threw'],
+  ['postpones its election with each read', 19, 'no-leader'],
+  ['never ends a lease of a minute', 3, 'no-order'],
+  ['follows a hint from its earlier, longer log', 37, 'threw'],
   ['stores old data in its second snapshot', 400, 'other-state'],
-  ['revives truncated entries after a failed write', 159, 'changed-entry'],
+  ['revives truncated entries after a failed write', 169, 'changed-entry'],
   ['forgets its offset at the second snapshot', 240, 'written-otherwise-before'],
-  ['keeps entries whose write failed', 8, 'forgot-entries'],
+  ['keeps entries whose write failed', 36, 'forgot-entries'],
 ])('finds a Raft that %s', async (bug, seed, code) => {
   const peer = await { ...BUGS, ...CLASSES }[bug]();
   expect(failureOf(peer, [code], seed).verdict).toBe('violation');

@@ -18,7 +18,7 @@ import { leading } from '../tier.ts';
 import { writeFiles } from '../write-files.ts';
 
 /** Both projects vote twice, which the first seed shows. The second elects a leader and replicates. */
-const [FAILING, PASSING] = [1, 2];
+const [FAILING, PASSING] = [8, 2];
 
 const USES = /\badaptive-5\b/;
 

@@ -178,7 +178,7 @@ export const FAULTY = {
         matchIndex: snapshot.index,
         nextIndex: snapshot.index + 1,
       })),
-    2,
+    15,
   ],
   'a class': [() => hostClass(ASYNC_CLASS, []), 2],
   'a class that stores nothing': [() => hostClass(ASYNC_CLASS, IN_MEMORY, { restarts: false }), 2],

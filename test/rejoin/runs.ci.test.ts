@@ -89,7 +89,7 @@ test.each([...leading(Object.entries(FAULTY), 0, 5), ['WebAssembly', [wasm, 2]]]
 );
 
 test('a note gives the match index that a leader has kept for the emptied follower', () => {
-  const { violation } = run(declaring(second()), { scenario, seed: 2 });
+  const { violation } = run(declaring(second()), { scenario, seed: 1 });
   expect(violation.notes[0]).toEqual({
     code: 'stale-match',
     text: expect.stringMatching(

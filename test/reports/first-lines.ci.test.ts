@@ -59,7 +59,7 @@ test('so is a class that fails without faults', async () => {
   copyFileSync('examples/class/peer.ts', join(cwd, 'peer.ts'));
   expectFirst(await printed(cwd, 'fuzz --peer peer.ts --jobs 1'));
   // This seed has no heal phase, so that only the run without faults fails.
-  expectFirst(fuzz(peer, { servers: 2, seeds: [3] }).failures[0].withoutFaults);
+  expectFirst(fuzz(peer, { servers: 2, seeds: [34] }).failures[0].withoutFaults);
   const anyRun = runs(peer, { failures: temporaryFolder() });
   expectFirst((await checkProperty(fc.property(anyRun, expectSafe))).errorInstance.message);
 });

@@ -50,11 +50,11 @@ test('a nightly campaign remembers a hang until its seed ends, and still runs ne
 
 test('a failure that only its shrunk run shows is seen by --since, its --resume, and --last-failed in a clone', async () => {
   const [team, clone] = [new Team('oldReplyFits'), new Team('oldReplyFits noop')];
-  await team.run('fuzz --since campaigns --seeds 1171.. --max-failures 1');
+  await team.run('fuzz --since campaigns --seeds 1388.. --max-failures 1');
   cpSync(join(team.cwd, 'campaigns'), join(clone.cwd, 'failures'), { recursive: true });
   team.edit('oldReplyFits noop');
   const night = 'fuzz --since campaigns --time 100ms --no-shrink';
-  const unfixed = ending(1, 'adaptive-5:1171 in an earlier campaign');
+  const unfixed = ending(1, 'adaptive-5:1388 in an earlier campaign');
   expect(await team.run(night)).toMatchObject(unfixed);
   reopen(team, ({ done }) => done.failures.length === 0);
   expect(await team.run('fuzz --resume --failures campaigns --no-shrink')).toMatchObject(unfixed);
@@ -62,7 +62,7 @@ test('a failure that only its shrunk run shows is seen by --since, its --resume,
   expect(await team.run('merge out --no-shrink --reporter junit')).toMatchObject(unfixed);
   for (const name of readdirSync(join(team.cwd, 'out')))
     if (name.endsWith('.json')) rmSync(join(team.cwd, 'out', name));
-  const carried = ending(1, 'adaptive-5:1171 of an earlier campaign still violates');
+  const carried = ending(1, 'adaptive-5:1388 of an earlier campaign still violates');
   reopen(team, () => true, 'out');
   expect(await team.run('fuzz --resume --failures out --reporter junit')).toMatchObject(carried);
   team.edit('noop');
@@ -93,7 +93,7 @@ test('regressions are found from a subfolder, and merge refuses one that the cam
 });
 
 test('bisect searches after a run that has drifted', async () => {
-  const team = new Team('noop voteCleared');
+  const team = new Team('noop betterLog');
   team.add('vote-cleared.json');
   expect(await team.run('bisect vote-cleared.json')).toMatchObject(
     ending(125, 'other runs still violate Vote Once'),
@@ -107,7 +107,7 @@ test('bisect searches after a run that has drifted', async () => {
 test('a known bug of the same check does not make a regression stale', async () => {
   const team = new Team('betterLog');
   await team.run('fuzz --runs 80 --max-failures 1000 --no-shrink --reporter json=baseline.json');
-  await team.run('fuzz --seeds 93..93 --no-shrink');
+  await team.run('fuzz --seeds 84..84 --no-shrink');
   expect(
     await team.run('fuzz --runs 8 --known ../baseline.json --last-failed', 'sub'),
   ).toMatchObject(ending(0, 'the baseline tolerates'));

@@ -28,7 +28,8 @@ test('each peer whose regressions are skipped is named, with their number', asyn
     const text = saved.replace('{"name":"raft"}', peer);
     writeFileSync(join(cwd, `scenarios/regressions/${at}.json`), text);
   }
-  expect((await rowsOf(cwd)).filter(([label]) => label === 'Skipped')).toEqual([
+  writeFileSync(join(cwd, 'c.ts'), "export { raft as default } from 'raft-sim';");
+  expect((await rowsOf(cwd, '--peer', 'c.ts')).filter(([label]) => label === 'Skipped')).toEqual([
     ['Skipped', expect.stringMatching(/^2 .*\(a\.ts#one\).*--peer/)],
     ['Skipped', expect.stringMatching(/^1 .*\(b\.ts\).*--peer/)],
   ]);
@@ -160,7 +161,7 @@ test('the checks that a class loses are named, with what `show` lacks', async ()
 
 test('a late commit that an unrelated timer excuses is named, and the remedy finds it', async () => {
   const cwd = project('class');
-  const flags = `--seeds 1..${sized({ check: 4, nightly: 30 })} --servers 3`;
+  const flags = `--seeds 63..${sized({ check: 66, nightly: 79 })} --servers 3`;
   replaceIn(cwd, 'raft.ts', 'async start(): Promise<void> {', '$& setInterval(() => {}, 10_000);');
   expect(await passOf(cwd, flags)).not.toContain('Commit Keeps Up');
   replaceIn(

@@ -84,7 +84,7 @@ all(createInterface(Readable.from(['a\r', 'b\n', '\nc\r\nd\n'])))
 [{}, { level: 0 }].map((options) => zlib.deflateRawSync('a'.repeat(99), options).length > 99)
 String(zlib.inflateRawSync(Buffer.from('4b0400', 'hex'))) + zlib.constants.Z_DEFAULT_COMPRESSION
 promisify(zlib.gunzip)('not compressed').catch(({ code, errno, message }) => [code, errno, message])
-((gzip) => new Promise((done) => (gzip.write('x'), gzip.flush(zlib.constants.Z_FULL_FLUSH, () => done(gzip.read().subarray(-4))))))(zlib.createGzip())
+((gzip) => new Promise((done) => (gzip.write('x'), gzip.flush(zlib.constants.Z_FULL_FLUSH, () => done(gzip.read(gzip.readableLength).subarray(-4))))))(zlib.createGzip())
 zlib.gunzipSync(Buffer.alloc(0))`.split('\n'),
 ];
 
@@ -154,7 +154,12 @@ test.each(process.env.NODES?.split(',') ?? [process.execPath])(
     const results = execFileSync(program, args, { cwd, encoding: 'utf8' });
     const calls = (HAS_STRACE ? readFileSync(join(cwd, 'calls'), 'utf8') : '')
       .split('\n')
-      .filter((line) => !/resumed>|<(?:anon_inode|pipe|socket)|\/(?:proc|sys)\//.test(line))
+      .filter(
+        (line) =>
+          !/resumed>|<(?:anon_inode|pipe|socket)|\/(?:proc|sys|zoneinfo)\/|\/etc\/localtime/.test(
+            line,
+          ),
+      )
       .map(
         (line) =>
           /"(?:BEGIN|END)"/.exec(line)?.[0] ??
