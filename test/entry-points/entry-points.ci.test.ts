@@ -13,16 +13,16 @@ import { COLUMNS } from './commands.ts';
 
 /** `recordedWith` is the peer as it was when its failure was saved. A row starts 20 processes. */
 const ALL_ROWS = [
-  { name: 'votesTwice', seed: 7 },
+  { name: 'votesTwice', seed: 9 },
   { name: 'wrongAnswer', seed: 7 },
-  { name: 'renamedTimer', seed: 7, recordedWith: 'votesTwice' },
-  { name: 'missing', seed: 7, recordedWith: 'votesTwice' },
+  { name: 'renamedTimer', seed: 9, recordedWith: 'votesTwice' },
+  { name: 'missing', seed: 9, recordedWith: 'votesTwice' },
   { name: 'inert', seed: 4, recordedWith: 'votesTwice' },
   { name: 'cannotStart', seed: 1 },
   { name: 'brokenService', seed: 2 },
   { name: 'rejectsReads', seed: 4 },
-  { name: 'renamedMessages', seed: 7, recordedWith: 'votesTwice' },
-  { name: 'notAwaited', seed: 7, recordedWith: 'votesTwice' },
+  { name: 'renamedMessages', seed: 9, recordedWith: 'votesTwice' },
+  { name: 'notAwaited', seed: 9, recordedWith: 'votesTwice' },
 ];
 const ROWS = leading(ALL_ROWS, 0, 1);
 /** Jest would fail for the snapshot of a row that this tier does not declare, so this is a plain file. */

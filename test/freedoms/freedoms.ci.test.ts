@@ -17,15 +17,16 @@ import {
 
 /** These mistakes need many runs, so a failing seed is tried before the others. */
 const KNOWN_SEEDS = {
-  'Acknowledges an entry that was replaced meanwhile': 27,
-  'Appends after it was deposed': 27,
-  'Counts a vote of an earlier term': 10,
-  'Counts the entries of a later write': 43,
-  'Passes on an outdated snapshot': 30,
-  'Takes back an entry whose message failed': 49,
-  'Waits for one particular token': 66,
+  'Acknowledges an entry that was replaced meanwhile': 202,
+  'Allows a read at too low an index': 43,
+  'Appends after it was deposed': 9,
+  'Compares entries by identity': 18,
+  'Counts the entries of a later write': 41,
+  'Passes on an outdated snapshot': 16,
+  'Takes a rejected write for durable': 32,
+  'Waits for one particular token': 20,
 };
-const search = (peer, name) => searchAlarm(peer, KNOWN_SEEDS[name] ?? 1, 200);
+const search = (peer, name) => searchAlarm(peer, KNOWN_SEEDS[name] ?? 1, 300);
 const checkOf = (alarm) => alarm?.what.split(':')[0];
 
 test('each row of the table has a mistake here, or is not modelled', () => {

@@ -73,7 +73,7 @@ test('a server whose start threw is down, and a note on only the original run is
     return raft.init(config, disk);
   }`;
   const peer = writePeer('unreadable', 'raft', init);
-  const out = await fuzz(peer, 1);
+  const out = await fuzz(peer, 2);
   expect(out.match(/^ {2}(?:Note|Original|Rule)/gm)).toEqual(['  Rule', '  Original']);
   expect(out).toMatch(
     /STARTS from its disk(?:, and throws|; n1 throws Error: unreadable, at \S+)\n\n/,

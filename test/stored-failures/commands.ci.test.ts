@@ -107,10 +107,14 @@ test('bisect searches after a run that has drifted', async () => {
 test('a known bug of the same check does not make a regression stale', async () => {
   const team = new Team('betterLog');
   await team.run('fuzz --runs 80 --max-failures 1000 --no-shrink --reporter json=baseline.json');
-  await team.run('fuzz --seeds 84..84 --no-shrink');
+  // The baseline has not seen this way to violate its check.
+  team.edit('betterLog voteCleared');
+  team.add('vote-cleared.json', 'failures');
   expect(
     await team.run('fuzz --runs 8 --known ../baseline.json --last-failed', 'sub'),
   ).toMatchObject(ending(0, 'the baseline tolerates'));
+  team.edit('betterLog');
+  rmSync(join(team.cwd, 'failures/vote-cleared.json'));
   team.add('two-votes.json', 'scenarios/regressions');
   for (const known of ['baseline.json', 'failures'])
     expect(await team.run(`fuzz --runs 8 --known ${known}`)).toMatchObject(

@@ -161,7 +161,7 @@ test('the checks that a class loses are named, with what `show` lacks', async ()
 
 test('a late commit that an unrelated timer excuses is named, and the remedy finds it', async () => {
   const cwd = project('class');
-  const flags = `--seeds 63..${sized({ check: 66, nightly: 79 })} --servers 3`;
+  const flags = `--seeds 81..${sized({ check: 84, nightly: 110 })} --servers 3`;
   replaceIn(cwd, 'raft.ts', 'async start(): Promise<void> {', '$& setInterval(() => {}, 10_000);');
   expect(await passOf(cwd, flags)).not.toContain('Commit Keeps Up');
   replaceIn(

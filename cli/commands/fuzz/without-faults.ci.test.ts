@@ -82,10 +82,10 @@ test('the seeds run if it is known', async () => {
 
 test('a search for several failures reports it after its seeds, and records a baseline', async () => {
   // This seed has no heal phase, and so passes.
-  const search = 'fuzz --jobs 1 --servers 2 --seeds 3..3';
+  const search = 'fuzz --jobs 1 --servers 2 --seeds 34..34';
   expect((await run(`${search} --max-failures 9 --reporter json=baseline.json`)).code).toBe(1);
   expect(JSON.parse(read('baseline.json'))).toMatchObject({
-    seeds: { first: '3' },
+    seeds: { first: '34' },
     failures: [{ property: 'Liveness After Heal', regression: 'without faults' }],
   });
   expect((await run(`${search} --known baseline.json`)).code).toBe(0);

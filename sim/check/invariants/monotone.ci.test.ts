@@ -8,7 +8,7 @@ const FIGURE_13 = [INSTALL, `${INSTALL} server.state.lastApplied = snapshot.inde
 const APPLIED = 'server.state.lastApplied = input.index;';
 
 /** In this seed, an `applied` input reports less than a snapshot that its server has installed. */
-const alarmOf = (peer) => firstAlarm(peer, 1, 451, 'adaptive-5')?.what;
+const alarmOf = (peer) => firstAlarm(peer, 1, 381, 'adaptive-5')?.what;
 
 test('its index may then fall to the one that its service reports', () => {
   const peer = editedSecond(FIGURE_13);
