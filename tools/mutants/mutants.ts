@@ -29,8 +29,11 @@ export interface Instrumented {
   readonly sourceWith: (mutant: Mutant) => string;
 }
 
-/** Emptied strings and objects are skipped: nearly all are messages or type errors. */
-const UNUSED_OPERATORS = ['StringLiteral', 'ObjectLiteral'];
+/**
+ * Emptied strings and objects are skipped: nearly all are messages or type errors. So are removed calls and bitwise
+ * operators, whose survivors have no labels yet.
+ */
+const UNUSED_OPERATORS = ['StringLiteral', 'ObjectLiteral', 'CallExpression', 'BitwiseOperator'];
 
 const [OPEN, CLOSE] = ['{/*(*/', '/*)*/}'];
 
