@@ -113,12 +113,12 @@ function adaptConfig(
   return draw.chance(333_333) ? withMembersOf(peer, tuned, drawMembers(draw, config.peers)) : tuned;
 }
 
-/** Whether a cluster of this peer can begin with fewer members than it has servers. */
+/** Whether a cluster of this peer can begin with fewer members than it has servers. @internal */
 export function mayBeginSmall({ inputs = [], adapterTraits }: PeerCapabilities): boolean {
   return inputs.includes('reconfigure') && adapterTraits?.initialMembers !== 'everyone';
 }
 
-/** Gives a run an initial membership, as far as a peer that {@link mayBeginSmall} supports it. */
+/** Gives a run an initial membership, as far as a peer that {@link mayBeginSmall} supports it. @internal */
 export function withMembersOf(
   { minVoters = 1, adapterTraits }: PeerCapabilities,
   config: SimulationConfig,
