@@ -2,7 +2,7 @@
 use std::fmt::{Arguments, Write};
 use std::sync::{Arc, Mutex};
 
-use slog::{Drain, Key, Never, OwnedKVList, Record, Serializer, KV};
+use slog::{Drain, KV, Key, Never, OwnedKVList, Record, Serializer};
 
 #[derive(Clone, Default)]
 pub struct Lines(Arc<Mutex<Vec<String>>>);

@@ -11,7 +11,7 @@ use std::io::{self, Write};
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Mutex;
 
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use server::Server;
 
 /// Where the last panic happened. Only the panic hook learns that.

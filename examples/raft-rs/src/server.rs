@@ -1,10 +1,10 @@
 //! An application around `RawNode`, with asynchronous writes.
 use std::collections::VecDeque;
 
-use raft::prelude::*;
 use raft::StateRole;
-use serde_json::{json, Map, Value};
-use slog::{o, Discard, Logger};
+use raft::prelude::*;
+use serde_json::{Map, Value, json};
+use slog::{Discard, Logger, o};
 
 use crate::logging::Lines;
 use crate::store::Store;

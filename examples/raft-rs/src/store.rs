@@ -3,7 +3,7 @@ use std::cell::Cell;
 
 use raft::prelude::*;
 use raft::{Error, GetEntriesContext, Result, StorageError};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 use crate::{members, wire};
 

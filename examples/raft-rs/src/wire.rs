@@ -1,7 +1,7 @@
 //! Converts between the library's types and the JSON of the line protocol.
 use protobuf::{Message as _, ProtobufEnum};
 use raft::prelude::*;
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 use crate::members;
 

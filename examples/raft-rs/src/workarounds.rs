@@ -2,7 +2,7 @@
 use std::collections::HashSet;
 
 use raft::prelude::*;
-use raft::{StateRole, INVALID_ID};
+use raft::{INVALID_ID, StateRole};
 
 use crate::store::Store;
 
@@ -35,11 +35,7 @@ impl Workarounds {
 
     /// The write that a leader's messages wait for. A sole voter leads before its term is stored.
     pub fn write_before_leading(&self, write_of_term: u64) -> u64 {
-        if self.is_on {
-            write_of_term
-        } else {
-            0
-        }
+        if self.is_on { write_of_term } else { 0 }
     }
 
     /// The library lets a leader go on that is no longer a voter.
