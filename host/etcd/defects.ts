@@ -6,7 +6,7 @@
 import type { Configuration, PeerId, PeerView } from '../../contract/index.ts';
 import type { Side } from '../../record/cause/references.ts';
 import { takesOffice, type Recogniser, type ServerStep } from '../../record/cause/steps.ts';
-import { electorateOf, isSameConfiguration } from '../../sim/check/quorum.ts';
+import { electorateOf, isQuorum, isSameConfiguration } from '../../sim/check/quorum.ts';
 import { blame, effectsOf, Evidence, logged } from '../hashicorp/evidence.ts';
 import type { EtcdMessage } from './messages.ts';
 import { freshReads, linearizability } from '../../sim/check/invariants/clients.ts';
@@ -281,12 +281,18 @@ function readLostInRemoval(run: Evidence): Found {
   const read = readsAtLeaders(run, requestsWithoutFaults).at(-1);
   if (run.violation.code !== 'lost' || read === undefined || hasOneVoter(read.before))
     return undefined;
+  const heard = new Set([read.node]);
+  const removal = run.steps.of(read.node, read.number).find((step) => {
+    if (received(step, 'MsgHeartbeatResp') !== undefined) heard.add(step.arrived!.from);
+    const [had, has] = [step.before, step.after].map(({ configuration }) =>
+      isQuorum(configuration!, (id) => heard.has(id)),
+    );
+    return step.after.term === read.before.term && (hasOneVoter(step.after) || (has && !had));
+  });
   return blame(
-    run.steps
-      .of(read.node, read.number)
-      .find(({ after }) => after.term === read.before.term && hasOneVoter(after)),
+    removal,
     ['handle'],
-    'became the sole voter, and did not answer a read that waited for a quorum',
+    'removed a voter, and did not answer a read that no longer needed its reply',
   );
 }
 

@@ -1,5 +1,11 @@
 /** The look-ups in a failing run with which defects.ts recognises the library's known defects. */
-import type { Effect, PeerId, PeerView, SourceAction } from '../../contract/index.ts';
+import {
+  NONE,
+  type Effect,
+  type PeerId,
+  type PeerView,
+  type SourceAction,
+} from '../../contract/index.ts';
 import { resolveReference, type Side } from '../../record/cause/references.ts';
 import type { ServerStep, Steps } from '../../record/cause/steps.ts';
 import type { CallMessage } from '../goroutines/messages.ts';
@@ -43,9 +49,13 @@ export class Evidence {
     const compared = violation.refersTo.flatMap((each) =>
       resolveReference(recording, each, detection),
     );
-    const roots = [detection, ...compared.map((each) => each.event)].filter(
-      (root) => root >= 0 && root < recording.length,
-    );
+    // The end of the faults belongs to no server, but may restart one.
+    const own = recording.events[detection]?.node === NONE ? steps.of(violation.peer) : [];
+    const roots = [
+      detection,
+      own.at(-1)?.number ?? -1,
+      ...compared.map((each) => each.event),
+    ].filter((root) => root >= 0 && root < recording.length);
     return roots.length === 0 || causality.coneOf(roots).inside[event] === true;
   }
 

@@ -144,6 +144,20 @@ etcdTest('each other file passes, or meets a known bug first', () => {
   }
 });
 
+if (!IS_DEBIAN) {
+  etcdTest(
+    'a read whose quorum a removal has completed is recognised, also with two voters left',
+    () => {
+      const peer = withClients(etcd());
+      const { schedule } = readForAnyPeer('test/etcd/read-late-after-removal.json').file;
+      const { violation, events } = runSchedule(peer, schedule);
+      expect(identityOf(peer, schedule, { violation, events })).toBe(
+        'Known defect: read-lost-in-removal',
+      );
+    },
+  );
+}
+
 // From 3.6 on, a sole voter leads only once its term is stored, so this run does not exist there.
 if (IS_DEBIAN) {
   etcdTest('a sole voter may lead a term again whose entries nobody saw', () => {

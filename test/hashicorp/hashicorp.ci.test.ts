@@ -12,7 +12,8 @@ import { hashicorpPeer, type HashicorpOptions } from '../../host/index.ts';
 import { defectRecogniser } from '../../host/hashicorp/defects.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
 import { locateConflict } from '../../project/source/locate.ts';
-import { identityOf } from '../../record/cause/identity.ts';
+import { run } from '../../api/run.ts';
+import { identityOf, MAX_DIAGNOSED_EVENTS } from '../../record/cause/identity.ts';
 import { findHangingCall } from '../../record/cause/replies.ts';
 import { Steps } from '../../record/cause/steps.ts';
 import { isWronglyAllowedRead } from '../../record/cause/data-flow.ts';
@@ -128,6 +129,20 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
 
   test.each(leading(failing, 4, 4))('%s is recognised', (name) => {
     expect(failureOf(peer, scheduleOf(name))).toBe(`Known defect: ${PREEMPTED[name] ?? name}`);
+  });
+
+  // A file would have an explicit restart, and a shorter stall.
+  (IS_DEBIAN ? test.skip : test).each([
+    ['a restart at the end of the faults', 100_126, 'conflict-survives-snapshot', false],
+    ['a stall that is too long to record', 100_398, 'removed-voter-blocks-election', true],
+  ])('a known bug is recognised in %s', (_, seed, name, isLong) => {
+    const features = { barrierReads: true, monotonicLogs: false, restoreCommittedLogs: false };
+    const given = load({ features, rules: ['Voter Keeps Timer'] });
+    const { schedule, violation, events } = run(given, { seed });
+    expect([
+      identityOf(given, schedule, { violation, events }),
+      events > MAX_DIAGNOSED_EVENTS,
+    ]).toEqual([`Known defect: ${name}`, isLong]);
   });
 
   // This says nothing about the recogniser, which only sees runs that fail.
