@@ -132,18 +132,19 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
   });
 
   // A file would have an explicit restart, and a shorter stall.
-  (IS_DEBIAN ? test.skip : test).each([
-    ['a restart at the end of the faults', 100_126, 'conflict-survives-snapshot', false],
-    ['a stall that is too long to record', 100_398, 'removed-voter-blocks-election', true],
-  ])('a known bug is recognised in %s', (_, seed, name, isLong) => {
-    const features = { barrierReads: true, monotonicLogs: false, restoreCommittedLogs: false };
-    const given = load({ features, rules: ['Voter Keeps Timer'] });
-    const { schedule, violation, events } = run(given, { seed });
-    expect([
-      identityOf(given, schedule, { violation, events }),
-      events > MAX_DIAGNOSED_EVENTS,
-    ]).toEqual([`Known defect: ${name}`, isLong]);
-  });
+  if (!IS_DEBIAN)
+    test.each([
+      ['a restart at the end of the faults', 100_126, 'conflict-survives-snapshot', false],
+      ['a stall that is too long to record', 100_398, 'removed-voter-blocks-election', true],
+    ])('a known bug is recognised in %s', (_, seed, name, isLong) => {
+      const features = { barrierReads: true, monotonicLogs: false, restoreCommittedLogs: false };
+      const given = load({ features, rules: ['Voter Keeps Timer'] });
+      const { schedule, violation, events } = run(given, { seed });
+      expect([
+        identityOf(given, schedule, { violation, events }),
+        events > MAX_DIAGNOSED_EVENTS,
+      ]).toEqual([`Known defect: ${name}`, isLong]);
+    });
 
   // This says nothing about the recogniser, which only sees runs that fail.
   test.each(PASSING)('this version passes the schedule of %s', (name) => {
