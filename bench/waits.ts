@@ -4,7 +4,8 @@
  *     node --import tsx bench/waits.ts CORRECT FAULTY [ROUNDS]
  *
  * The arguments are the folders of a correct Raft and a faulty one. Each has a `raft-sim.config.ts`, and finds raft-sim,
- * fast-check, Jest, `@swc/jest` and tsx among its packages. Every figure is the median wall-clock time of a new process.
+ * fast-check, Jest, `@swc/jest` and tsx among its packages. Jest's preset must be able to load that file, so it
+ * cannot await `goLab` at its top level. Every figure is the median wall-clock time of a new process.
  * The interfaces take turns, after one round that fills the caches.
  */
 import { spawn } from 'node:child_process';
