@@ -8,7 +8,7 @@ import { resolve, sep } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { prepareThreads } from '../campaign/engine/spare-threads.ts';
 import { filesUnderTest } from '../project/config/inputs.ts';
-import { importLibrary } from '../project/config/library.ts';
+import { importLibrary } from '../lib/node/library.ts';
 import { prepareTranspiler } from '../project/config/transpile.ts';
 import { loadCommands } from './commands.ts';
 import { findOptionValue } from './options/find-option.ts';

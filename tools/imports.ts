@@ -81,13 +81,16 @@ export function folderOf(path: string): string {
 }
 
 /** Counts the imports between different folders. */
-export function folderImports(sources: readonly Source[]): FolderImports {
+export function folderImports(
+  sources: readonly Source[],
+  groupOf: (path: string) => string = folderOf,
+): FolderImports {
   const found = new Map<string, Map<string, number>>();
   for (const { path, imports } of sources) {
-    const from = folderOf(path);
+    const from = groupOf(path);
     const targets = found.get(from) ?? new Map<string, number>();
     found.set(from, targets);
-    for (const to of imports.map(folderOf)) {
+    for (const to of imports.map(groupOf)) {
       if (to !== from) targets.set(to, (targets.get(to) ?? 0) + 1);
     }
   }
@@ -118,21 +121,17 @@ export function findCycles(graph: FolderImports): readonly (readonly string[])[]
   return found;
 }
 
-/**
- * Finds cycles between folders. Entry points (`index.ts`) are exempt, because they only re-export.
- * So are imports into the lab, because an extension imports what it extends.
- */
+/** Finds cycles between folders, and between the top-level folders with all that they contain. */
 export function findFolderCycles(sources: readonly Source[]): readonly (readonly string[])[] {
-  const inner = sources
-    .filter(({ path }) => !/(?:^|\/)index\.ts$/.test(path))
-    .map((source) => ({
-      ...source,
-      imports: source.imports.filter((target) => !entersLab(source.path, target)),
-    }));
-  return findCycles(folderImports(inner));
+  const usedBySibling = new Set(
+    sources.flatMap(({ path, imports }) => imports.filter((to) => folderOf(to) === folderOf(path))),
+  );
+  // An entry point lies above its folder, because it also re-exports the subfolders that build on that folder.
+  const layerOf = (path: string): string =>
+    posix.basename(path) === 'index.ts' && !usedBySibling.has(path) ? path : folderOf(path);
+  return [layerOf, topFolderOf].flatMap((groupOf) => findCycles(folderImports(sources, groupOf)));
 }
 
-/** Whether an import leads into the lab from outside it. */
-export function entersLab(path: string, target: string): boolean {
-  return target.startsWith('lab/') && !path.startsWith('lab/');
+function topFolderOf(path: string): string {
+  return `${folderOf(path).split('/')[0]}/`;
 }

@@ -2,8 +2,8 @@
 import { expect, jest, test } from '@jest/globals';
 
 const importLibrary = jest.fn();
-jest.mock('../../project/config/library.ts', () => ({
-  ...jest.requireActual('../../project/config/library.ts'),
+jest.mock('../../lib/node/library.ts', () => ({
+  ...jest.requireActual('../../lib/node/library.ts'),
   importLibrary,
 }));
 

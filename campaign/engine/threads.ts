@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import { BroadcastChannel } from 'node:worker_threads';
 import { Piscina } from 'piscina';
-import { workerUrl } from '../../project/config/library.ts';
+import { workerUrl } from '../../lib/node/library.ts';
 import { unpack, strayError, type Delivery } from './errors.ts';
 import { createStatus, readStatus, type WorkerStatus } from '../watchdog/status.ts';
 import {

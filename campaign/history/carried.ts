@@ -1,7 +1,7 @@
 /** A result remembers what has failed again in its history, because `merge` and `--resume` may not have that history. */
 import { join } from 'node:path';
 import { printable } from '../../lib/errors.ts';
-import { isEarlierVersion } from '../../project/files/package-version.ts';
+import { isEarlierVersion } from '../../lib/node/package-version.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { tokenOf } from '../../sim/random/seed-token.ts';
 import { isFailedBy, type Regression } from '../corpus/regressions.ts';

@@ -1,7 +1,7 @@
 /** Reads what a journal of any kind and any release has recorded, for a report that repeats no run. */
 import { z } from 'zod';
 import { RaftSimError } from '../../lib/errors.ts';
-import { isEarlierVersion } from '../../project/files/package-version.ts';
+import { isEarlierVersion } from '../../lib/node/package-version.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
 import { bool, text } from '../../sim/schedule/file/fields.ts';

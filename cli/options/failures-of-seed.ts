@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { readRecords, type LastFailure } from '../../campaign/failures/last-campaign.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { isFormerScenario } from '../../project/config/former-seeds.ts';
+import { isFormerScenario } from '../../project/config/expired-seeds.ts';
 import { CONFIG_FILE, originOf } from '../../project/config/under-test.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
 import { peerUnderTest } from '../../scenarios/subject.ts';

@@ -5,7 +5,7 @@ import { run } from '../../test/command-line.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
-import { parseLabTests } from '../../lab/cli/lab.ts';
+import { parseLabTests } from '../commands/lab/lab.ts';
 import { parseDuration, parsePeerRange, parseSeedRange } from './parse.ts';
 import { readStepTimeoutMs } from './setup.ts';
 

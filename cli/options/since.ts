@@ -8,7 +8,7 @@ import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import { describeInputGap } from '../../campaign/journal/compatibility.ts';
 import type { FuzzSpec } from '../../campaign/kinds/fuzz/runs.ts';
 import { printable, type RaftSimError } from '../../lib/errors.ts';
-import { packageVersion } from '../../project/files/package-version.ts';
+import { packageVersion } from '../../lib/node/package-version.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { grouped, plural } from '../output/format.ts';
 import type { Terminal } from '../output/terminal.ts';

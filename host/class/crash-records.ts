@@ -2,7 +2,7 @@
 import type { Surprise } from '../../contract/disk-faults.ts';
 import type { FileCall, SourceLocation } from '../../contract/index.ts';
 import { plural } from '../../record/format/format.ts';
-import type { Damage } from '../files/volume.ts';
+import type { Damage } from '../../sim/files/volume.ts';
 import type { Begun, Crash, Done, Site } from './journal.ts';
 import { guestLinesIn } from './server.ts';
 

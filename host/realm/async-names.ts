@@ -3,7 +3,7 @@
  * generator, which is then the top frame at a breakpoint.
  */
 import type { AnyNode } from 'acorn';
-import { nameNodeOf } from '../counters/blocks.ts';
+import { nameNodeOf } from '../../lib/node/counters/blocks.ts';
 import {
   acorn,
   calls,
@@ -12,7 +12,7 @@ import {
   marked,
   withInsertions,
   type Insertion,
-} from '../counters/syntax.ts';
+} from '../../lib/node/counters/syntax.ts';
 
 /**
  * Gives each such generator the name of its function. No line moves, and no variable is declared that

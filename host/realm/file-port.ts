@@ -1,5 +1,5 @@
 /** How `node:fs` in a realm reaches the volume of its server. It gets this from `raftSim.files()`. */
-import type { Result, Syscall } from '../files/syscalls.ts';
+import type { Result, Syscall } from '../../sim/files/syscalls.ts';
 
 /** A result may hold objects of the host. `fs` reads them, and passes none on to the guest. */
 export interface FilePort {

@@ -1,5 +1,4 @@
 /** Tells a compiler that cannot start from a fault in the user's code. */
-/* oxlint-disable oxc/no-async-await -- pure code never imports this module */
 import { RaftSimError } from '../errors.ts';
 
 let hasStarted = false;

@@ -2,7 +2,6 @@
  * A workspace's packages may export their sources under a condition, which `customConditions` in a
  * tsconfig selects. A bundle that ignored it would test their last build instead.
  */
-/* oxlint-disable oxc/no-async-await, no-restricted-imports -- pure code never imports this module */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import type { OnResolveArgs, Plugin, PluginBuild, ResolveResult } from 'esbuild';

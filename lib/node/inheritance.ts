@@ -2,7 +2,6 @@
  * What the main thread has made for its workers, such as bundles. Node copies environment data to a
  * thread as it starts. This module also lists the data, for threads that were started in advance.
  */
-// oxlint-disable-next-line no-restricted-imports -- pure code never imports this module
 import { setEnvironmentData, type Serializable } from 'node:worker_threads';
 
 export type Inheritance = ReadonlyMap<string, Serializable>;

@@ -2,14 +2,12 @@
  * What all threads of this process know about their waits for external programs. A thread that
  * waits is blocked in a system call, where no message, inspector or `terminate()` reaches it.
  */
-// oxlint-disable-next-line no-restricted-imports -- pure code never imports this module
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 
 const KEY = 'raft-sim program waits';
 const MAX_INT32 = 2 ** 31 - 1;
 
 // The explorer's page may load this module, and has neither these threads nor shared memory.
-// oxlint-disable-next-line no-restricted-globals -- pure code never imports this module
 const HAS_THREADS = typeof process !== 'undefined';
 const Memory = HAS_THREADS ? SharedArrayBuffer : ArrayBuffer;
 

@@ -1,7 +1,7 @@
 /** Quoting for the commands that reports suggest. */
 import { printable } from '../errors.ts';
 
-// oxlint-disable-next-line no-restricted-globals -- the explorer's page may load this module
+// The explorer's page may load this module.
 const PLATFORM: string = typeof process === 'undefined' ? '' : process.platform;
 
 /** Quotes `text` as one word, for a POSIX shell or else for both `cmd` and PowerShell. */

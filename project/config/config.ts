@@ -158,3 +158,17 @@ export function toProject(config: Config, peer: Peer | undefined): Project {
   const tested = peer && resolvePeer(peer, 'the configuration', options);
   return { peer: tested, invariants, scenarios, strategies };
 }
+
+/** Turns a class into a factory function. A factory is returned unchanged. */
+export function toFactory(exported: LabServers): MakeRaft {
+  // Only its source text distinguishes a class from a function.
+  if (!/^class\b/.test(Function.prototype.toString.call(exported))) return exported as MakeRaft;
+  const constructor = exported as LabClass;
+  const { decodeState, keyValue } = constructor;
+  const make: MakeRaft = Object.assign(
+    (...args: Parameters<MakeRaft>) => new constructor(...args),
+    decodeState && { decodeState },
+    keyValue && { keyValue },
+  );
+  return Object.defineProperty(make, 'name', { value: constructor.name });
+}

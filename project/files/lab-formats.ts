@@ -1,6 +1,6 @@
 /**
  * Recognises the lab's two file formats: lab runs, and runs of a directory's own Go tests. Their
- * parsers are in lab/project/. Every command must tell such a file from a schedule without them.
+ * parsers are in project/lab/. Every command must tell such a file from a schedule without them.
  */
 import { RaftSimError } from '../../lib/errors.ts';
 import { readStart, readTextFile } from './read-text.ts';

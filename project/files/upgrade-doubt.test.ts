@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { packageVersion } from './package-version.ts';
+import { packageVersion } from '../../lib/node/package-version.ts';
 import { upgradeDoubt } from './upgrade-doubt.ts';
 
 const FAILURE = {

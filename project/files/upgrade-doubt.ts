@@ -7,7 +7,7 @@ import { printable } from '../../lib/errors.ts';
 import type { RunOutcome } from '../../sim/run.ts';
 import type { PeerOrigin } from '../../sim/schedule/file/schedule-file.ts';
 import { compareCode, originOf, type CodeComparison } from '../config/under-test.ts';
-import { isOtherRelease } from './package-version.ts';
+import { isOtherRelease } from '../../lib/node/package-version.ts';
 
 /** What a schedule file, a trace or a lab run file says about its run. */
 export interface RecordedOutcome {

@@ -1,8 +1,6 @@
 /** What a listener to probes needs in order to look at a running step. */
 import { enterStep, leaveStep, stepUnderWay } from '../../sim/peer/purity-guard.ts';
 
-const MAX_FRAMES = 100;
-
 /** Suspends the purity guard, which is meant for the peer and not for its tracer. */
 export function outsideStep<T>(body: () => T): T {
   const step = stepUnderWay();
@@ -22,20 +20,5 @@ export function receiverOf(getSelf: () => unknown): unknown {
   } catch {
     // A constructor has not called `super` yet.
     return undefined;
-  }
-}
-
-/** The frames of the current stack, innermost first. */
-export function callSites(): NodeJS.CallSite[] {
-  // oxlint-disable-next-line typescript/unbound-method -- it is only put back
-  const { prepareStackTrace, stackTraceLimit } = Error;
-  Object.assign(Error, {
-    prepareStackTrace: (_: Error, sites: NodeJS.CallSite[]) => sites,
-    stackTraceLimit: MAX_FRAMES,
-  });
-  try {
-    return new Error('probe').stack as unknown as NodeJS.CallSite[];
-  } finally {
-    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   }
 }

@@ -7,7 +7,7 @@ import { isBuiltInPeer } from '../../scenarios/resolve-subject.ts';
 import { completePeer } from '../../sim/peer/complete-peer.ts';
 import { unobserved } from '../../sim/peer/printing.ts';
 import { currentSetup } from '../config/under-test.ts';
-import { packagePath } from '../files/package-version.ts';
+import { packagePath } from '../../lib/node/package-version.ts';
 import { filesOf } from './peer-modules.ts';
 
 /** The Rafts that `init` copies and that can pass a campaign, by their paths in the package. */

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from '@jest/globals';
 import { readSchedule } from '../../project/files/read-schedule.ts';
-import { packageVersion } from '../../project/files/package-version.ts';
+import { packageVersion } from '../../lib/node/package-version.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { printable } from '../../lib/errors.ts';
 import { errorOf } from '../../test/error-of.ts';

@@ -10,10 +10,10 @@ import { crashPointsKind } from '../../campaign/kinds/crash-points/definition.ts
 import { coverageKind, fuzzKind } from '../../campaign/kinds/fuzz/definition.ts';
 import { COVERAGE_VERSION } from '../../cli/commands/coverage/report.ts';
 import { TRENDS_VERSION } from '../../cli/commands/trends/trends.ts';
-import { labKind } from '../../lab/campaign/definition.ts';
-import { ownTestsKind } from '../../lab/campaign/own-tests/definition.ts';
-import { LAB_RUN_VERSION, parseLabRunFile } from '../../lab/project/lab-run-file.ts';
-import { parseTestRunFile, TEST_RUN_VERSION } from '../../lab/project/test-run-file.ts';
+import { labKind } from '../../campaign/kinds/lab/definition.ts';
+import { ownTestsKind } from '../../campaign/kinds/lab/own-tests/definition.ts';
+import { LAB_RUN_VERSION, parseLabRunFile } from '../../project/lab/lab-run-file.ts';
+import { parseTestRunFile, TEST_RUN_VERSION } from '../../project/lab/test-run-file.ts';
 import { REPORT_VERSION } from '../../project/config/reporter.ts';
 import { parseTrace } from '../../record/exports/trace/parse.ts';
 import { TRACE_VERSION } from '../../record/exports/trace/trace.ts';

@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
-import { packageVersion } from '../../project/files/package-version.ts';
+import { packageVersion } from '../../lib/node/package-version.ts';
 import { edit } from '../journals.ts';
 import { tierOf } from '../tier.ts';
 import { cli, copyProject, FILES, filesIn, filesOf, peerOption, projectOf } from './files.ts';

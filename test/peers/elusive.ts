@@ -9,7 +9,7 @@ import {
   standardStep,
   type Input,
   type Result,
-} from '../../bench/public-bugs/model.ts';
+} from './bug-model.ts';
 import type { Peer, PeerConfig, PeerId } from '../../contract/index.ts';
 import type { RaftState } from '../../raft/index.ts';
 

@@ -13,7 +13,7 @@ import {
   standardStep,
   stepWith,
   type OfStep,
-} from '../../bench/public-bugs/model.ts';
+} from './bug-model.ts';
 import { modernRaft, NONE, type ModernRaftPeer, type RaftState } from '../../raft/index.ts';
 
 /** The state of the built-in Raft, with one more field. */

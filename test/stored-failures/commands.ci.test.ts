@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { Team } from './team.ts';
 import { parseJournal, printJournal } from '../../campaign/journal/file.ts';
 import { fuzzKind } from '../../campaign/kinds/fuzz/definition.ts';
-import { packageVersion } from '../../project/files/package-version.ts';
+import { packageVersion } from '../../lib/node/package-version.ts';
 
 const ending = (code, text = '') => ({ code, out: expect.stringContaining(text) });
 const silentPass = () => ({ code: 0, out: expect.not.stringContaining('Warning') });

@@ -1,11 +1,11 @@
 /**
  * Makes every module of the library reachable in the cached build. A peer in a checkout may import
  * any source file by its path, and must get the instance that the simulator uses.
- * project/config/library.ts reads the two files that this adds.
+ * lib/node/library.ts reads the two files that this adds.
  */
 import { join } from 'node:path';
 import type { Plugin, PluginContext } from 'rolldown';
-import type { ModuleIndex } from '../../project/config/library.ts';
+import type { ModuleIndex } from '../../lib/node/library.ts';
 import { publicEntries } from './bundle.ts';
 
 const ID = '\0modules';

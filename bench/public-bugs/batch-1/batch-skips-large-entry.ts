@@ -14,7 +14,13 @@ import {
   type RaftLog,
   type RaftState,
 } from '../../../raft/index.ts';
-import { modelPeer, rewritten, sent, type Input, type Result } from '../model.ts';
+import {
+  modelPeer,
+  rewritten,
+  sent,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'batch-skips-large-entry';
 

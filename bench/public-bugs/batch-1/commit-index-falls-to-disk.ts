@@ -7,7 +7,14 @@
  * Faulty step: a former leader lowers its commit index on a request that brings no new entries.
  */
 import { modernRaft, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { changed, modelPeer, received, sent, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  modelPeer,
+  received,
+  sent,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'commit-index-falls-to-disk';
 

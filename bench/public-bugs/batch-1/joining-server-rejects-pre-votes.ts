@@ -16,7 +16,7 @@ import {
   sent,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'joining-server-rejects-pre-votes';
 

@@ -6,7 +6,14 @@
  * Faulty step: a server with a snapshot and no entries requests votes or pre-votes.
  */
 import { modernRaft, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { faultyPeer, modelPeer, rewritten, sent, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  rewritten,
+  sent,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'last-term-lost-in-snapshot';
 

@@ -8,7 +8,14 @@
 import { countVotes } from '../../../raft/core/rules.ts';
 import { QUORUM_TIMER, startLeaderTimer } from '../../../raft/core/timers.ts';
 import { majorityOf, modernRaft, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { faultyPeer, inTurn, isTimer, modelPeer, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  inTurn,
+  isTimer,
+  modelPeer,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'learners-keep-leader';
 

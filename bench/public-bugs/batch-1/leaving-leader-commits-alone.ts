@@ -8,7 +8,13 @@
 import { commitUpTo } from '../../../raft/replication/commit.ts';
 import { isMember } from '../../../raft/log/configuration.ts';
 import { modernRaft, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { faultyPeer, inTurn, modelPeer, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  inTurn,
+  modelPeer,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'leaving-leader-commits-alone';
 

@@ -6,7 +6,13 @@
  * Faulty step: a follower refuses a snapshot that conflicts with its longer log.
  */
 import { type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { faultyPeer, modelPeer, received, stepWith, type Input } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  received,
+  stepWith,
+  type Input,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'long-log-refuses-snapshot';
 

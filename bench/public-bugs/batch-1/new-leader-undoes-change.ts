@@ -9,7 +9,14 @@ import { configurationAt } from '../../../raft/log/configuration.ts';
 import { sendEntriesToAll } from '../../../raft/replication/leader.ts';
 import { appendOwn } from '../../../raft/replication/proposals.ts';
 import { modernRaft, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { changed, inTurn, modelPeer, standardStep, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  inTurn,
+  modelPeer,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'new-leader-undoes-change';
 

@@ -9,7 +9,14 @@
 import { becomeFollower } from '../../../raft/core/follow.ts';
 import { isVoter } from '../../../raft/log/configuration.ts';
 import { modernRaft, NONE, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { faultyPeer, inTurn, modelPeer, received, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  inTurn,
+  modelPeer,
+  received,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'non-voter-term-ignored';
 

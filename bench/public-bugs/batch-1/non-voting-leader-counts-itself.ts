@@ -7,7 +7,7 @@
  */
 import { isVoter } from '../../../raft/log/configuration.ts';
 import { majorityOf, modernRaft, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { faultyPeer, modelPeer, stepWith, type Input } from '../model.ts';
+import { faultyPeer, modelPeer, stepWith, type Input } from '../../../test/peers/bug-model.ts';
 
 const NAME = 'non-voting-leader-counts-itself';
 

@@ -8,7 +8,13 @@
  */
 import { configurationAt } from '../../../raft/log/configuration.ts';
 import { modernRaft, type PeerConfig, type RaftState, type Snapshot } from '../../../raft/index.ts';
-import { changed, modelPeer, rewritten, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  modelPeer,
+  rewritten,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'own-snapshot-overtakes-installed';
 

@@ -14,7 +14,7 @@ import {
   sent,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'pre-vote-needs-unused-vote';
 

@@ -11,7 +11,14 @@ import { sendEntries } from '../../../raft/replication/leader.ts';
 import { appendConflict } from '../../../raft/messages/messages.ts';
 import { createModernRaftPeer, standardRules } from '../../../raft/index.ts';
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { inTurn, modelPeer, received, rewritten, type Input, type Result } from '../model.ts';
+import {
+  inTurn,
+  modelPeer,
+  received,
+  rewritten,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'probe-only-goes-back';
 

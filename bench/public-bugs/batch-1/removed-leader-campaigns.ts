@@ -10,7 +10,13 @@ import { isInFirstPart } from '../../../raft/core/timers.ts';
 import { beginTurn } from '../../../raft/core/turn.ts';
 import { standardRules, type PeerConfig, type RaftState } from '../../../raft/index.ts';
 import { ELECTION_TIMER } from '../../../raft/core/timers.ts';
-import { faultyPeer, isTimer, modelPeer, stepWith, type Input } from '../model.ts';
+import {
+  faultyPeer,
+  isTimer,
+  modelPeer,
+  stepWith,
+  type Input,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'removed-leader-campaigns';
 

@@ -17,7 +17,7 @@ import {
   modelPeer,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'sole-voter-keeps-term';
 

@@ -6,7 +6,13 @@
  * Faulty step: the no-op of a sole voter becomes durable and is not committed.
  */
 import { modernRaft, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { faultyPeer, isSoleVoter, modelPeer, stepWith, type Input } from '../model.ts';
+import {
+  faultyPeer,
+  isSoleVoter,
+  modelPeer,
+  stepWith,
+  type Input,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'sole-voter-leaves-no-op';
 

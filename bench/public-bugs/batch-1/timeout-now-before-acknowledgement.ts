@@ -21,7 +21,7 @@ import {
   sent,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'timeout-now-before-acknowledgement';
 

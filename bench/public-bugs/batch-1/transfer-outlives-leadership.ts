@@ -6,7 +6,13 @@
  * Faulty step: a leader steps down while the target of its transfer is still behind.
  */
 import { modernRaft, NONE, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { changed, modelPeer, refused, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  modelPeer,
+  refused,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'transfer-outlives-leadership';
 

@@ -28,7 +28,7 @@ import {
   rewritten,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'transfer-through-pre-vote';
 

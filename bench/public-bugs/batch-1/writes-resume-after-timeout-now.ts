@@ -7,7 +7,7 @@
  */
 import { TRANSFER_TIMER } from '../../../raft/core/timers.ts';
 import { modernRaft, NONE, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { faultyPeer, modelPeer, type Input, type Result } from '../model.ts';
+import { faultyPeer, modelPeer, type Input, type Result } from '../../../test/peers/bug-model.ts';
 
 const NAME = 'writes-resume-after-timeout-now';
 

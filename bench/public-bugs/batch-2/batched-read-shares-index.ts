@@ -8,7 +8,14 @@
  */
 import type { PendingRead } from '../../../raft/core/state.ts';
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { changed, modelPeer, received, standardStep, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  modelPeer,
+  received,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'batched-read-shares-index';
 

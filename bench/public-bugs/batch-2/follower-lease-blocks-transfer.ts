@@ -18,7 +18,7 @@ import {
   standardStep,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'follower-lease-blocks-transfer';
 

@@ -8,7 +8,14 @@
  * acknowledged.
  */
 import type { AppendEntriesReply, PeerConfig, RaftState } from '../../../raft/index.ts';
-import { modelPeer, received, rewritten, standardStep, type Input, type Result } from '../model.ts';
+import {
+  modelPeer,
+  received,
+  rewritten,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'late-conflict-taken-for-loss';
 

@@ -8,7 +8,13 @@
  */
 import { extensionsOf } from '../../../raft/core/extensions.ts';
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { faultyPeer, modelPeer, received, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  received,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'older-leader-gets-no-reply';
 

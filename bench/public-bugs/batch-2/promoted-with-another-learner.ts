@@ -15,7 +15,7 @@ import {
   stepWith,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'promoted-with-another-learner';
 

@@ -7,7 +7,13 @@
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
 import { REFUSED } from '../../../raft/messages/messages.ts';
-import { faultyPeer, modelPeer, received, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  received,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'read-queue-passes-gap';
 

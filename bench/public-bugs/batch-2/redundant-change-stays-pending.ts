@@ -7,7 +7,14 @@
  * Faulty step: the leader accepts a change that leaves the membership as it is.
  */
 import type { PeerConfig, PeerId, RaftState } from '../../../raft/index.ts';
-import { changed, modelPeer, refused, standardStep, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  modelPeer,
+  refused,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'redundant-change-stays-pending';
 

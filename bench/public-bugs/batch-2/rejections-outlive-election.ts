@@ -17,7 +17,7 @@ import {
   standardStep,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'rejections-outlive-election';
 

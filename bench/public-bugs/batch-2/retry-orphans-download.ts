@@ -19,7 +19,7 @@ import {
   type Input,
   type OfStep,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'retry-orphans-download';
 

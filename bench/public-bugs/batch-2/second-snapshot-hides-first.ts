@@ -7,7 +7,13 @@
  * Faulty step: the write of an installed snapshot completes while that of a later one is in flight.
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { changed, modelPeer, standardStep, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  modelPeer,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'second-snapshot-hides-first';
 

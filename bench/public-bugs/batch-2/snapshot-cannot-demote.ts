@@ -7,7 +7,13 @@
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
 import { isMember, isVoter } from '../../../raft/log/configuration.ts';
-import { faultyPeer, modelPeer, received, stepWith, type Input } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  received,
+  stepWith,
+  type Input,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'snapshot-cannot-demote';
 

@@ -25,7 +25,7 @@ import {
   type Input,
   type OfStep,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'candidate-ignores-pre-votes';
 

@@ -14,7 +14,7 @@ import {
   standardStep,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'commit-index-follows-leader-down';
 

@@ -6,7 +6,7 @@
  * Faulty step: a voter with a fully compacted log grants its vote to a candidate that is behind it.
  */
 import { standardRules, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { modelPeer, received, sent, stepWith, type Input } from '../model.ts';
+import { modelPeer, received, sent, stepWith, type Input } from '../../../test/peers/bug-model.ts';
 
 const NAME = 'compacted-voter-has-no-term';
 

@@ -6,7 +6,13 @@
  * Faulty step: a new leader discards the entries after its commit index.
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { faultyPeer, modelPeer, standardStep, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'election-rolls-back-to-commit';
 

@@ -7,7 +7,14 @@
  * none as leader.
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { changed, modelPeer, received, standardStep, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  modelPeer,
+  received,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'follower-cannot-revert-change';
 

@@ -7,7 +7,7 @@
  */
 import { canSendEntries } from '../../../raft/core/progress.ts';
 import type { PeerConfig, PeerId, RaftState } from '../../../raft/index.ts';
-import { modelPeer, standardStep, type Input, type Result } from '../model.ts';
+import { modelPeer, standardStep, type Input, type Result } from '../../../test/peers/bug-model.ts';
 
 const NAME = 'full-window-stops-heartbeats';
 

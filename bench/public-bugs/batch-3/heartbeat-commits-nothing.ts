@@ -5,7 +5,14 @@
  * Faulty step: a follower ignores a higher commit index in a heartbeat.
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { faultyPeer, modelPeer, received, standardStep, stepWith, type Input } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  received,
+  standardStep,
+  stepWith,
+  type Input,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'heartbeat-commits-nothing';
 

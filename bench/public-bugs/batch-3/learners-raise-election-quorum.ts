@@ -7,7 +7,13 @@
  * proceed.
  */
 import { standardRules, type PeerConfig, type RaftState } from '../../../raft/index.ts';
-import { faultyPeer, modelPeer, standardStep, stepWith, type Input } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  standardStep,
+  stepWith,
+  type Input,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'learners-raise-election-quorum';
 

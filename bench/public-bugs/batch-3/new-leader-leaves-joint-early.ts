@@ -9,7 +9,14 @@
 import { startFlushTimer } from '../../../raft/core/timers.ts';
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
 import { appendOwn } from '../../../raft/replication/proposals.ts';
-import { faultyPeer, inTurn, modelPeer, standardStep, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  inTurn,
+  modelPeer,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'new-leader-leaves-joint-early';
 

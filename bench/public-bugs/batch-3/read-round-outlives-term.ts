@@ -16,7 +16,7 @@ import {
   standardStep,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'read-round-outlives-term';
 

@@ -13,7 +13,14 @@ import {
   type RaftState,
 } from '../../../raft/index.ts';
 import { isMember } from '../../../raft/log/configuration.ts';
-import { modelPeer, received, standardStep, stepWith, type Input, type Result } from '../model.ts';
+import {
+  modelPeer,
+  received,
+  standardStep,
+  stepWith,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'removed-server-votes';
 

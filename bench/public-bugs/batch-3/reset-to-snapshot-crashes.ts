@@ -8,7 +8,13 @@
  * snapshot's index.
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { faultyPeer, modelPeer, received, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  received,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'reset-to-snapshot-crashes';
 

@@ -7,7 +7,14 @@
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
 import { ELECTION_TIMER } from '../../../raft/core/timers.ts';
-import { faultyPeer, isTimer, modelPeer, standardStep, type Input, type Result } from '../model.ts';
+import {
+  faultyPeer,
+  isTimer,
+  modelPeer,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'second-election-has-no-timer';
 

@@ -20,7 +20,7 @@ import {
   standardStep,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'snapshot-sent-in-a-loop';
 

@@ -16,7 +16,7 @@ import {
   modelPeer,
   type Input,
   type Result,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'sole-voter-fails-quorum-check';
 

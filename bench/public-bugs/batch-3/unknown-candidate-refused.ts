@@ -15,7 +15,7 @@ import {
   standardStep,
   stepWith,
   type Input,
-} from '../model.ts';
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'unknown-candidate-refused';
 

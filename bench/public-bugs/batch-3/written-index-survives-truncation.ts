@@ -6,7 +6,14 @@
  * Faulty step: a follower overwrites durable entries and keeps its written index.
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { changed, modelPeer, received, standardStep, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  modelPeer,
+  received,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'written-index-survives-truncation';
 

@@ -10,8 +10,8 @@
 import { modernRaft } from '../../../raft/index.ts';
 import type { Durable, ModernRaftPeer, PeerConfig, RaftState } from '../../../raft/index.ts';
 import { isVoter } from '../../../raft/log/configuration.ts';
-import { changed, modelPeer, sent, standardStep, stepWith } from '../model.ts';
-import type { Input, Result } from '../model.ts';
+import { changed, modelPeer, sent, standardStep, stepWith } from '../../../test/peers/bug-model.ts';
+import type { Input, Result } from '../../../test/peers/bug-model.ts';
 
 const NAME = 'promoted-learner-keeps-role';
 

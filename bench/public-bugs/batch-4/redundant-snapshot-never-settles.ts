@@ -8,7 +8,14 @@
  * Faulty step: a leader that waits for a snapshot drops the reply that declines it.
  */
 import type { InstallSnapshotReply, PeerConfig, PeerId, RaftState } from '../../../raft/index.ts';
-import { modelPeer, received, rewritten, standardStep, type Input, type Result } from '../model.ts';
+import {
+  modelPeer,
+  received,
+  rewritten,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'redundant-snapshot-never-settles';
 

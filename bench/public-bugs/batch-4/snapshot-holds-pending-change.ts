@@ -6,7 +6,14 @@
  * Faulty step: a server stores a snapshot with the configuration of an uncommitted change.
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { changed, faultyPeer, modelPeer, standardStep, type Input, type Result } from '../model.ts';
+import {
+  changed,
+  faultyPeer,
+  modelPeer,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'snapshot-holds-pending-change';
 

@@ -9,7 +9,14 @@
  */
 import { probing } from '../../../raft/core/progress.ts';
 import type { AppendEntriesReply, PeerConfig, RaftState } from '../../../raft/index.ts';
-import { modelPeer, received, rewritten, standardStep, type Input, type Result } from '../model.ts';
+import {
+  modelPeer,
+  received,
+  rewritten,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'stale-rejection-resets-match';
 

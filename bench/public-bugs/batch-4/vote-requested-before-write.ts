@@ -6,7 +6,13 @@
  * Faulty step: a candidate sends vote requests that do not wait for its term and vote.
  */
 import type { PeerConfig, RaftState } from '../../../raft/index.ts';
-import { modelPeer, sent, standardStep, type Input, type Result } from '../model.ts';
+import {
+  modelPeer,
+  sent,
+  standardStep,
+  type Input,
+  type Result,
+} from '../../../test/peers/bug-model.ts';
 
 const NAME = 'vote-requested-before-write';
 

@@ -5,7 +5,7 @@
  */
 import type { LogEntry } from '../../../contract/index.ts';
 import type { ModernRaftPeer, RaftState } from '../../../raft/index.ts';
-import { changed, modelPeer, standardStep } from '../model.ts';
+import { changed, modelPeer, standardStep } from '../../../test/peers/bug-model.ts';
 
 const CAPACITY = 32;
 

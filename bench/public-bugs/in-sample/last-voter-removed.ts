@@ -2,7 +2,7 @@
  * nats-io/nats-server#7610: a leader accepts a change that leaves no voter, and the cluster is lost
  * for good.
  */
-import { faultyPeer, modelPeer, standardStep, type OfStep } from '../model.ts';
+import { faultyPeer, modelPeer, standardStep, type OfStep } from '../../../test/peers/bug-model.ts';
 
 const isRequested: OfStep<boolean> = (_, { role }, input) =>
   role === 'leader' && input.type === 'reconfigure' && input.voters.length === 0;

@@ -2,7 +2,13 @@
  * nats-io/nats-server#7095: a follower has installed a snapshot that its service has not loaded yet,
  * and has stored later entries. A delayed request that starts at the snapshot makes it drop them.
  */
-import { faultyPeer, modelPeer, received, standardStep, type OfStep } from '../model.ts';
+import {
+  faultyPeer,
+  modelPeer,
+  received,
+  standardStep,
+  type OfStep,
+} from '../../../test/peers/bug-model.ts';
 
 const isLate: OfStep<boolean> = (_, { term, log, lastApplied, commitIndex }, input) => {
   const request = received(input, 'AppendEntries')?.message;

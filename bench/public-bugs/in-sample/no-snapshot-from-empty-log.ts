@@ -2,7 +2,7 @@
  * databendlabs/openraft commit afd6508b: a leader whose log is wholly compacted sends no snapshot to a
  * follower of which it knows nothing yet. The follower stays behind until the next command.
  */
-import { modelPeer, standardStep } from '../model.ts';
+import { modelPeer, standardStep } from '../../../test/peers/bug-model.ts';
 
 export default modelPeer('no-snapshot-from-empty-log', (config, before, input) => {
   const { state, effects } = standardStep(config, before, input);

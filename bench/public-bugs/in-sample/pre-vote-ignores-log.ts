@@ -2,7 +2,7 @@
  * ClickHouse/ClickHouse#121252 (NuRaft): a pre-vote is granted without comparing logs. A server that
  * cannot win raises its term whenever there is no leader.
  */
-import { modelPeer, received, standardStep } from '../model.ts';
+import { modelPeer, received, standardStep } from '../../../test/peers/bug-model.ts';
 
 export default modelPeer('pre-vote-ignores-log', (config, state, input) => {
   const request = received(input, 'PreVote');

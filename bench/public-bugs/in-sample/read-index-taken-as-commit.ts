@@ -2,7 +2,7 @@
  * scylladb/scylladb#29216: a follower raises its commit index to the read index that the leader gave
  * it, although nothing shows that its log agrees with the leader's up to there.
  */
-import { modelPeer, received, standardStep } from '../model.ts';
+import { modelPeer, received, standardStep } from '../../../test/peers/bug-model.ts';
 
 export default modelPeer('read-index-taken-as-commit', (config, before, input) => {
   const { state, effects } = standardStep(config, before, input);

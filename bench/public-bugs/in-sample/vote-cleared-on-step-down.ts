@@ -1,6 +1,6 @@
 /** nats-io/nats-server#7698: a leader that steps down within its term forgets its own vote. */
 import { NONE } from '../../../contract/index.ts';
-import { modelPeer, standardStep } from '../model.ts';
+import { modelPeer, standardStep } from '../../../test/peers/bug-model.ts';
 
 export default modelPeer('vote-cleared-on-step-down', (config, before, input) => {
   const { state, effects } = standardStep(config, before, input);

@@ -3,7 +3,7 @@
  * log, and keeps the clients that wait for its entries. It panics at the next entry that it applies.
  */
 import type { ModernRaftPeer, RaftState } from '../../../raft/index.ts';
-import { changed, modelPeer, standardStep } from '../model.ts';
+import { changed, modelPeer, standardStep } from '../../../test/peers/bug-model.ts';
 
 type State = RaftState & { readonly awaited?: readonly number[] };
 

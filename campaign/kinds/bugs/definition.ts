@@ -3,7 +3,7 @@
  * how its shards merge.
  */
 import { z } from 'zod';
-import { RETIRED_BUGS } from '../../../scenarios/retired-bugs.ts';
+import { RETIRED_BUGS } from '../../../scenarios/uncatalogued-bugs.ts';
 import { PLANTED_BUGS } from '../../../scenarios/bugs/index.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import { int, MAX_PEERS, oneOf, text } from '../../../sim/schedule/file/fields.ts';

@@ -3,7 +3,7 @@
  * The trials and their seeds are a pure function of the request, so they do not depend on the
  * number of workers or on their order. Stored files call a trial a "hunt".
  */
-import { RETIRED_BUGS } from '../../../scenarios/retired-bugs.ts';
+import { RETIRED_BUGS } from '../../../scenarios/uncatalogued-bugs.ts';
 import { PLANTED_BUGS, type PlantedBug } from '../../../scenarios/bugs/index.ts';
 import { strategyNamed } from '../../../search/strategies/index.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';

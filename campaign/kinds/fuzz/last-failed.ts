@@ -17,7 +17,7 @@ import { Abandoned } from '../../watchdog/watchdog.ts';
 import { tokenOf } from '../../../sim/random/seed-token.ts';
 import { readFailure } from '../../failures/stored.ts';
 import type { Retried, RetriedRun, RetryStatus } from '../../failures/retry.ts';
-import { retryRequest } from './earlier.ts';
+import { retryRequest } from './retry-request.ts';
 import { mayBeChance } from '../../failures/baseline.ts';
 import { withoutUnwantedChecks } from './unrecorded.ts';
 

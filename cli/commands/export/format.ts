@@ -1,6 +1,6 @@
 /** Looks up and prints export formats, for the `export` command and for the stepper. */
 import { originOf } from '../../../project/config/under-test.ts';
-import { packageVersion } from '../../../project/files/package-version.ts';
+import { packageVersion } from '../../../lib/node/package-version.ts';
 import {
   allExports,
   exportNamed,

@@ -9,7 +9,7 @@ import {
 } from '../../../campaign/corpus/save.ts';
 import { testCommand } from '../../../campaign/corpus/test-file.ts';
 import { decide, evidenceOfRun } from '../../../campaign/verdict.ts';
-import { requireCurrentSeed } from '../../../project/config/former-seeds.ts';
+import { requireCurrentSeed } from '../../../project/config/expired-seeds.ts';
 import { currentSetup, describePeer } from '../../../project/config/under-test.ts';
 import { isInstalledAt } from '../../../project/files/package-manager.ts';
 import { ExitCode } from '../../output/exit-codes.ts';

@@ -6,8 +6,8 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
-import { OpenFiles } from '../../files/open-files.ts';
-import { Volume } from '../../files/volume.ts';
+import { OpenFiles } from '../../../sim/files/open-files.ts';
+import { Volume } from '../../../sim/files/volume.ts';
 import { evaluator, type Settings } from '../testing.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 

@@ -2,7 +2,7 @@
  * Checks and converts the arguments of `fs` as Node does. Each start of a server that uses `Buffer`
  * must load it, so ASCII text is converted without it.
  */
-import { OPEN, type Bytes } from '../../files/syscalls.ts';
+import { OPEN, type Bytes } from '../../../sim/files/syscalls.ts';
 import { bytesIn, fillWith } from '../bytes.ts';
 import { abortError, invalidType, withCode } from './errors.ts';
 

@@ -7,8 +7,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { OpenFiles } from '../../files/open-files.ts';
-import { Volume } from '../../files/volume.ts';
+import { OpenFiles } from '../../../sim/files/open-files.ts';
+import { Volume } from '../../../sim/files/volume.ts';
 import { evaluator } from '../testing.ts';
 
 const WRITERS = ['writeFile', 'appendFile'].flatMap((name) => [

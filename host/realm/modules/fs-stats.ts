@@ -1,5 +1,5 @@
 /** The objects that describe files in `fs`. A volume has only files and directories. */
-import type { Status } from '../../files/syscalls.ts';
+import type { Status } from '../../../sim/files/syscalls.ts';
 
 export const FILE_TYPES = { S_IFMT: 0o170000, S_IFREG: 0o100000, S_IFDIR: 0o40000 };
 

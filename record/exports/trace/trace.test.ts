@@ -5,7 +5,7 @@ import { raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
 import { errorOf } from '../../../test/error-of.ts';
-import { packageVersion } from '../../../project/files/package-version.ts';
+import { packageVersion } from '../../../lib/node/package-version.ts';
 import { LineDigest } from './trace.ts';
 import type { AnyRecording } from '../format/options.ts';
 import { parseTrace } from './parse.ts';
