@@ -61,7 +61,9 @@ export type Addition =
   | 'aimed disk faults'
   | 'partial heal'
   | 'connections'
-  | 'gradual script';
+  | 'gradual script'
+  | 'missed removal'
+  | 'missed promotion';
 
 /** The share of the suitable runs that has each addition. Each is absent from some, because some bugs show only without it. */
 export const ADDITION_PPM: Readonly<Record<Addition, number>> = {
@@ -77,6 +79,8 @@ export const ADDITION_PPM: Readonly<Record<Addition, number>> = {
   'partial heal': 100_000,
   connections: 100_000,
   'gradual script': 500_000,
+  'missed removal': 750_000,
+  'missed promotion': 300_000,
 };
 
 export function hasAddition(seed: Seed, addition: Addition): boolean {

@@ -140,7 +140,26 @@ export function drawTraffic(
   if (direction.hasStraggler)
     return withDirection({ ...run, walk: { ...run.walk!, refusedWritePpm: 0 } }, direction);
   const isGradual = direction.scripts.length > 0 && hasAddition(seed, 'gradual script');
-  return withDirection(isGradual ? gradual(run, direction) : run, direction);
+  const directed = withDirection(isGradual ? gradual(run, direction) : run, direction);
+  return missesChanges(peer, seed, run.config) ? withMissedChanges(directed, direction) : directed;
+}
+
+/** A missed promotion matters only if a voter fails, and a missed removal only if the leaders must last. */
+function missesChanges({ inputs = [] }: Peer, seed: Seed, config: SimulationConfig): boolean {
+  if (!inputs.includes('reconfigure')) return false;
+  return config.lostForGood === undefined
+    ? !hasBriefRecovery(seed) && hasAddition(seed, 'missed removal')
+    : hasAddition(seed, 'missed promotion');
+}
+
+/** The most events of the script of missed changes. */
+const CLOSING_EVENTS = 600;
+
+/** Ends a walk with that script. Its events are extra, so it displaces none of the random ones. */
+function withMissedChanges(run: GeneratedSchedule, direction: Direction): GeneratedSchedule {
+  const { events } = run.walk!;
+  const walk = { ...run.walk!, events: events + CLOSING_EVENTS };
+  return withDirection({ ...run, walk }, { ...direction, changesAfter: events });
 }
 
 /** Gives a script more states between its steps: a slow service and torn writes, or single entries. */
