@@ -4,13 +4,13 @@
  *     node --import tsx bench/waits.ts CORRECT FAULTY [ROUNDS]
  *
  * The arguments are the folders of a correct Raft and a faulty one. Each has a `raft-sim.config.ts`, and finds raft-sim,
- * fast-check, Jest, `@swc/jest` and tsx among its packages. Jest's preset must be able to load that file, so it
- * cannot await `goLab` at its top level. Every figure is the median wall-clock time of a new process.
- * The interfaces take turns, after one round that fills the caches.
+ * fast-check, Jest, `@swc/jest` and tsx among its packages. A solution of the lab in Go must be in
+ * `raft/`, because Jest cannot load a configuration that awaits `goLab`. Every figure is the median wall-clock
+ * time of a new process. The interfaces take turns, after one round that fills the caches.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -21,21 +21,28 @@ const RUNS = 100;
 /** The command begins a line with this word at its first violation, and the scripts below do the same. */
 const MARK = 'VIOLATION';
 
-const CONFIG = "import config from './raft-sim.config.ts';";
+const [correct, faulty, rounds = '3'] = process.argv.slice(2);
+if (correct === undefined || faulty === undefined)
+  throw new Error('expected CORRECT FAULTY [ROUNDS]');
+
+/** Defines `load`, which resolves to what is tested. */
+const LOAD = existsSync(join(correct, 'raft/raft.go'))
+  ? "import { goLab } from 'raft-sim/lab'; const load = async () => ({ peer: await goLab('raft') });"
+  : "import config from './raft-sim.config.ts'; const load = async () => config;";
 
 const SCRIPTS = {
   'jest.config.json': '{ "preset": "raft-sim", "testMatch": ["**/wait.test.ts"] }',
-  'wait.test.ts': `${CONFIG}
+  'wait.test.ts': `${LOAD}
     import * as fc from 'fast-check';
     import { expectSafe, runs } from 'raft-sim/property';
     const predicate = (run) => {
       if (run.violation) process.stdout.write('${MARK}\\n');
       expectSafe(run);
     };
-    test('the property', () => fc.assert(fc.property(runs(config), predicate), { numRuns: ${RUNS}, seed: 1 }), 600_000);`,
-  'wait.mts': `${CONFIG}
+    test('the property', async () => fc.assert(fc.property(runs(await load()), predicate), { numRuns: ${RUNS}, seed: 1 }), 600_000);`,
+  'wait.mts': `${LOAD}
     import { fuzz } from 'raft-sim';
-    const { verdict, summary } = fuzz(config, { runs: ${RUNS}, shrink: process.argv[2] !== 'first' });
+    const { verdict, summary } = fuzz(await load(), { runs: ${RUNS}, shrink: process.argv[2] !== 'first' });
     console.log(verdict === 'pass' ? '' : '${MARK}', summary);
     process.exitCode = verdict === 'pass' ? 0 : 1;`,
 };
@@ -67,10 +74,6 @@ async function wait(project: string, words: readonly string[], code: number): Pr
     rmSync(cwd, { recursive: true });
   }
 }
-
-const [correct, faulty, rounds = '3'] = process.argv.slice(2);
-if (correct === undefined || faulty === undefined)
-  throw new Error('expected CORRECT FAULTY [ROUNDS]');
 
 const packages = createRequire(resolve(correct, 'package.json'));
 const inPackage = (name: string, path: string): string =>

@@ -49,14 +49,16 @@ export function framesOf(stack: string): string[] {
   );
 }
 
+let knownFolder: string | undefined;
+
 /**
  * The library's root, with a final slash. It comes from this file's own stack frame, which also works under
- * source maps.
+ * source maps. A stack trace costs as much as a short run, so it is taken only once.
  */
 export function libraryFolder(): string | undefined {
-  return framesOf(new Error('here').stack ?? '')
+  return (knownFolder ??= framesOf(new Error('here').stack ?? '')
     .map((frame) => /^(.*)(?:lib[/\\]source-locations\.|dist[/\\]chunks[/\\])/.exec(frame)?.[1])
-    .find((each) => each !== undefined);
+    .find((each) => each !== undefined));
 }
 
 /** Whether an entry of a source map names a source. A bundler maps the wrapper of an empty module to none. */

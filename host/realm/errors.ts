@@ -17,11 +17,12 @@ export function isBug(error: unknown): boolean {
 
 function isAssertion(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
-  const { name, message, stack = '', code } = error as Error & { readonly code?: unknown };
+  const { name, message, code } = error as Error & { readonly code?: unknown };
   return (
     [name, error.constructor.name, code].some((each) => ASSERTION_NAME.test(String(each))) ||
     ASSERTION_MESSAGE.test(message) ||
-    (error.constructor === Error && ASSERTION_FRAME.test(/^ +at .*/m.exec(stack)?.[0] ?? ''))
+    // V8 formats a stack when it is first read, which most refusals are spared.
+    (error.constructor === Error && ASSERTION_FRAME.test(/^ +at .*/m.exec(error.stack ?? '')?.[0] ?? ''))
   );
 }
 
