@@ -55,9 +55,9 @@ test('every relative link leads to a file of the package, and to one of its head
 
 test('the source paths that pages name exist', () => {
   const folders = readdirSync('.').filter((name) => !/^(?:dist|failures|node_modules)$/.test(name));
-  const paths = PAGES.flatMap((page) =>
-    [...prose(page).matchAll(/`([a-z]+\/[\w./-]*)`/g)].map(([, path]) => path!),
-  ).filter((path) => folders.includes(path.split('/')[0]!));
+  const paths = [...PAGES, 'test/README.md', 'tools/README.md']
+    .flatMap((page) => [...prose(page).matchAll(/`([a-z]+\/[\w./-]*)`/g)].map(([, path]) => path!))
+    .filter((path) => folders.includes(path.split('/')[0]!));
   expect(paths.length).toBeGreaterThan(30);
   expect(paths.filter((path) => !existsSync(path))).toEqual([]);
 });
