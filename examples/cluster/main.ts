@@ -1,4 +1,4 @@
-/** Runs a peer as a key-value cluster, with one process for each server. See docs/running.md. */
+/** Runs a peer as a key-value cluster, with one process for each server. See README.md. */
 import { fork } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

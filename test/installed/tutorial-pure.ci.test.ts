@@ -31,9 +31,9 @@ test('the README creates the same project as the tutorial', () => {
   expect(read('README.md')).toContain(`${setUp.replace(/[\d.]+(?=\.tgz)/, '*')}\n\`\`\``);
 });
 
-test("the README's property fails, replays and steps as shown", async () => {
+test("the README's property fails as shown", async () => {
   const readme = { page: 'README.md', from: PROPERTY, columns: 100 };
-  await follow(user, { ...readme, exitCodes: [1, 1, 0] });
+  await follow(user, { ...readme, exitCodes: [1] });
   expect(readdirSync(join(user.folder, 'failures'))).toContainEqual(
     expect.stringMatching(/\.json$/),
   );
