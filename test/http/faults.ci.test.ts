@@ -93,8 +93,10 @@ test('a listener on loopback gets no connection', async () => {
   }
 });
 
+const README = 'examples/express/README.md';
+
 test("the manual's `execute` passes, and finds a read that bypasses the log", async () => {
-  const [execute] = /^async execute[^]*?^\},/m.exec(readFileSync('docs/http.md', 'utf8'));
+  const [execute] = /^async execute[^]*?^\},/m.exec(readFileSync(README, 'utf8'));
   const adapter = [
     [/propose: .*/, execute],
     ['launch })', 'launch, refused })'],
@@ -110,7 +112,7 @@ test("the manual's `execute` passes, and finds a read that bypasses the log", as
 });
 
 test("the manual's service has writes that exceed a limit on size together", () => {
-  const [code] = /^const store = ownStore[^]*?^\};/m.exec(readFileSync('docs/http.md', 'utf8'));
+  const [code] = /^const store = ownStore[^]*?^\};/m.exec(readFileSync(README, 'utf8'));
   const service = runInNewContext(`${code} service`, { ownStore });
   const sizeOf = (reads) =>
     JSON.stringify(service.request({ client: 1, sequence: 1, word: 0, reads })).length;
