@@ -1,5 +1,5 @@
 /** The manual must work in the installed package, which has only the files that package.json lists. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, globSync, readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { PAGES, read } from './pages.ts';
@@ -8,18 +8,11 @@ const files: string[] = JSON.parse(read('package.json')).files;
 const isShipped = (path: string) =>
   ['README.md', 'LICENSE', ...files].some((entry) => `${path}/`.startsWith(`${entry}/`));
 
-const pagesUnder = (folder: string) =>
-  readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? [`${folder}/${name}`] : []));
 const LIBRARY_BUGS = ['examples/etcd/bugs', 'examples/hashicorp/bugs'];
-const ADAPTERS = [
-  'examples/etcd',
-  'examples/hashicorp',
-  'examples/libraft',
-  'examples/raft-rs',
-  'examples/rafts',
-];
-const FOLDERS = ['docs/bugs', ...ADAPTERS, ...LIBRARY_BUGS];
-const ALL = [...PAGES, ...FOLDERS.flatMap(pagesUnder)];
+const BESIDE_CODE = globSync(['{examples,lab/examples}/**/README.md', 'host/go/README.md'], {
+  exclude: ['**/node_modules'],
+});
+const ALL = [...PAGES, ...globSync('docs/bugs/*.md'), ...BESIDE_CODE];
 
 const prose = (page: string) => read(page).replaceAll(/^```[\s\S]*?^```/gm, '');
 

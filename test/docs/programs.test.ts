@@ -1,6 +1,6 @@
 /** Runs the manual's programs, each in a separate process, and compares what they print. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, globSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { transform } from 'esbuild';
@@ -20,11 +20,19 @@ const entries = Object.entries(exports).flatMap(([name, target]) =>
   typeof target === 'string' ? [] : [`raft-sim${name.slice(1)}`],
 );
 
-const programs = PAGES.flatMap((page) =>
+const onPages = PAGES.flatMap((page) =>
   [...read(page).matchAll(/```ts\n((?:(?!```)[\s\S])*)```\n\n```text\n([\s\S]*?)```/g)].map(
     ([, code, shown], i) => ({ code: code!, shown: shown!, name: `${basename(page, '.md')}-${i}` }),
   ),
 );
+
+/** Each of these files ends with a comment that has its output. A configuration prints nothing. */
+const inFiles = globSync('examples/programs/*.ts', { exclude: ['**/*.config.ts'] }).map((path) => {
+  const [code, output] = read(path).split('// Output:\n');
+  return { code: code!, shown: output!.replaceAll(/^\/\/ /gm, ''), name: basename(path, '.ts') };
+});
+
+const programs = [...onPages, ...inFiles];
 
 const directory = temporaryFolder();
 
@@ -37,7 +45,7 @@ beforeAll(async () => {
 });
 
 /** These shrink a failure, which takes many seconds. */
-const SLOW = new Set(['testing-5']);
+const SLOW = new Set(['testing-4']);
 
 ciTest.each(programs.filter(({ name }) => !SLOW.has(name)))('$name', expectOutput);
 nightlyTest.each(programs.filter(({ name }) => SLOW.has(name)))('$name', expectOutput);
@@ -77,11 +85,8 @@ test('every entry has a program', () => {
 });
 
 nightlyTest('the custom invariant of the reference can fail a campaign', async () => {
-  const [, config] = /```ts\n(\/\/ raft-sim.config.ts\n[^]*?)```/.exec(
-    read('docs/reference/invariants.md'),
-  )!;
   const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'raft-sim.config.ts'), config!);
+  copyFileSync('examples/programs/few-elections.config.ts', join(cwd, 'raft-sim.config.ts'));
   expect(await runProgramAlone(['fuzz', '--seeds', '1..20', '--no-shrink'], { cwd })).toMatchObject(
     {
       code: 1,
