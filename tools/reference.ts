@@ -9,7 +9,7 @@ import { OBSERVATIONS, observationsOf } from '../sim/check/observations.ts';
 export function generatedSections(): ReadonlyMap<string, string> {
   return new Map([
     ['docs/reference/errors.md', printErrorCodes(readFileSync('lib/errors.ts', 'utf8'))],
-    ['docs/reference/invariants.md', printChecks(allChecks())],
+    ['docs/reference/checks.md', printChecks(allChecks())],
   ]);
 }
 
@@ -42,7 +42,7 @@ const GROUPS: readonly (readonly [heading: string, belongs: (check: Check) => bo
 
 function printChecks(checks: readonly Check[]): string {
   return GROUPS.flatMap(([heading, belongs]) => [
-    `### ${heading}`,
+    `## ${heading}`,
     table(
       ['Name', 'Statement', 'Needs'],
       checks.filter(belongs).map((check) => [check.name, check.statement, needs(check)]),

@@ -13,10 +13,11 @@ test('the VS Code extension describes the options that the adapter accepts', () 
 });
 
 test('the manual has a launch.json that the adapter accepts', () => {
-  const [, text] = /```json\n([^`]*)```/.exec(readFileSync('docs/debugging.md', 'utf8'))!;
-  const { configurations } = JSON.parse(text!) as { configurations: Record<string, unknown>[] };
-  expect(configurations).not.toHaveLength(0);
-  for (const { type, request, name: _name, ...options } of configurations) {
+  const text = readFileSync('examples/editors/launch.json', 'utf8');
+  const { configurations } = JSON.parse(text) as { configurations: Record<string, unknown>[] };
+  const ours = configurations.filter(({ type }) => type !== 'node');
+  expect(ours).not.toHaveLength(0);
+  for (const { type, request, name: _name, ...options } of ours) {
     expect([type, request, Launch.parse(options)]).toEqual(['raft-sim', 'launch', options]);
   }
 });
