@@ -30,7 +30,6 @@ const FAILING: readonly (readonly [command: RegExp, code: number])[] = [
   [/^fuzz --scenario (canary|bug-)/, 1],
   [/^lab TestPersist12C --peer .*figure-2/, 1],
   [/^check-history .*stale-read/, 1],
-  [/^replay docs\//, 1],
 ];
 
 /** The README's commands run in a clone up to the heading "Install", and then in a project. */
