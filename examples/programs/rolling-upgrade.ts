@@ -7,7 +7,7 @@
 import { fuzz, mixedVersions, modernRaft, raft } from 'raft-sim';
 
 const upgrade = mixedVersions([raft, modernRaft], (_server, start) => (start > 1 ? 1 : 0));
-console.log(fuzz(upgrade, { runs: 20 }).verdict);
+console.log(fuzz(upgrade, { runs: 20, untested: ['faults', 'replies to clients'] }).verdict);
 
 // Output:
 // pass
