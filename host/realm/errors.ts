@@ -22,7 +22,8 @@ function isAssertion(error: unknown): boolean {
     [name, error.constructor.name, code].some((each) => ASSERTION_NAME.test(String(each))) ||
     ASSERTION_MESSAGE.test(message) ||
     // V8 formats a stack when it is first read, which most refusals are spared.
-    (error.constructor === Error && ASSERTION_FRAME.test(/^ +at .*/m.exec(error.stack ?? '')?.[0] ?? ''))
+    (error.constructor === Error &&
+      ASSERTION_FRAME.test(/^ +at .*/m.exec(error.stack ?? '')?.[0] ?? ''))
   );
 }
 

@@ -121,6 +121,7 @@ const SPECIAL_RUNS = [
     `a ${script}`,
     (each) => directionOf(each)?.scripts[0] === script,
   ]),
+  ['missed changes', (each) => directionOf(each)?.changesAfter < 200],
   ['a long log', (each) => directionOf(each)?.commands < 100],
   ['an idle recovery', ({ config }) => config.idle === 'compacted'],
 ] as const;

@@ -5,8 +5,10 @@ import { seedOf } from '../../sim/random/choose.ts';
 import { runToEnd } from '../../sim/run.ts';
 import { firstAlarm } from '../../test/first-alarm.ts';
 import { SITUATIONS } from '../../test/peers/situations.ts';
+import { second } from '../../test/recovery/peers.ts';
 import { sized } from '../../test/tier.ts';
 import { nightlyTest } from '../../test/tiered-test.ts';
+import { replace } from '../../tools/mutants/edits.ts';
 import { drawKind } from './generator.ts';
 import { KINDS } from './kinds.ts';
 
@@ -36,6 +38,29 @@ test.each(FINDS)(
     expect(codeOf(twin, failing)).toBeUndefined();
   },
 );
+
+/** Each replaces the condition under which a server ignores a vote request. */
+test.each([
+  ['heeds a removed voter', 'false', 'removal', 'leaders-change'],
+  [
+    'ignores every candidate that it does not know',
+    '!isVoter(state, from)',
+    'promotion',
+    'no-leader',
+  ],
+])('a server that %s fails after most missed changes', (_, condition, missed, code) => {
+  const [faulty, correct] = [[replace('isDisruptive(state, from)', condition)], []].map(
+    (edits) => subjectOf('test', second(...edits), {}).peer,
+  );
+  const schedules = Array.from({ length: 300 }, (_, i) => seedOf(i + 1))
+    .map((seed) => ({ scenario: 'test', seed, ...drawKind('traffic', correct, seed, 3) }))
+    .filter(({ walk }) => walk.walker.direction.changesAfter !== undefined)
+    .filter(({ config }) => (config.lostForGood === undefined) === (missed === 'removal'))
+    .slice(0, 5);
+  const codesOf = (peer) => schedules.flatMap((each) => runToEnd(peer, each).violation?.code ?? []);
+  expect(codesOf(faulty).filter((each) => each === code).length).toBeGreaterThan(2);
+  expect(codesOf(correct)).toEqual([]);
+});
 
 nightlyTest.each(SITUATIONS.map((pair) => [pair[0].name, ...pair]))(
   '%s fails within 600 seeds, and its twin passes',
