@@ -18,7 +18,8 @@ import { median } from '../rounds.ts';
 import { MUTANTS } from './mutants.ts';
 
 const LIMITS_S = [1, 3, 10];
-const PASSING_SEEDS = 1_000;
+/** The first count of passing seeds shows the start. The seeds between the other two show a warm engine. */
+const PASSING_SEEDS = [1, 1_000, 6_000];
 const FUZZ = [PROGRAM, 'fuzz', '--jobs', '1'];
 
 /** After a violation, the process stays alive, so that its time can be read. */
@@ -43,11 +44,11 @@ function useRaft(source: string): void {
 }
 
 /** Throws Error unless the command passes. */
-function eventsPerSecond(cwd: string, words: readonly string[]): number {
+function costOf(cwd: string, words: readonly string[]): { events: number; seconds: number } {
   const beforeS = cpuSecondsOf(process.pid).children;
   const json = execFileSync(process.execPath, words, { cwd, stdio: 'pipe', encoding: 'utf8' });
   const { counts } = JSON.parse(json) as { readonly counts: { readonly events: number } };
-  return Math.round(counts.events / (cpuSecondsOf(process.pid).children - beforeS));
+  return { events: counts.events, seconds: cpuSecondsOf(process.pid).children - beforeS };
 }
 
 /** Returns Infinity if the last limit passes first. */
@@ -94,10 +95,18 @@ for (const limit of LIMITS_S) {
   printRow(`Of ${times[0]!.length}, found in ${limit} s`, found);
 }
 useRaft(correct);
-printRow('Events per CPU second', [
-  eventsPerSecond(home, ['minimal.js', `${PASSING_SEEDS}`]),
-  ...projects.map((cwd) =>
-    eventsPerSecond(cwd, [...FUZZ, '--seeds', `1..${PASSING_SEEDS}`, '--reporter', 'json']),
-  ),
+const [start, cold, warm] = PASSING_SEEDS.map((seeds) => [
+  costOf(home, ['minimal.js', `${seeds}`]),
+  ...projects.map((cwd) => costOf(cwd, [...FUZZ, '--seeds', `1..${seeds}`, '--reporter', 'json'])),
 ]);
+printRow(
+  'Start and one passing seed',
+  start!.map(({ seconds }) => seconds.toFixed(2)),
+);
+printRow(
+  'Warm events per CPU second',
+  warm!.map(({ events, seconds }, at) =>
+    Math.round((events - cold![at]!.events) / (seconds - cold![at]!.seconds)),
+  ),
+);
 for (const cwd of projects) rmSync(cwd, { recursive: true });
