@@ -24,6 +24,7 @@ import { longLogCaveats } from '../../sim/check/long-log.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
 import type { Sums } from '../kinds/fuzz/counters.ts';
 import { listGaps, type Gaps } from './gaps.ts';
+import { sampleRuns } from '../../scenarios/recipes/sample.ts';
 
 /** What is known about the runs that have passed. */
 export interface Pass {
@@ -153,18 +154,12 @@ function ofReach({ peer, checks, sums, campaign }: Pass): Candidates {
         remedy: `lower the snapshot threshold to about ${ADVISED_THRESHOLD} entries, so that most runs reach it`,
       },
     peer.rejoinsEmpty === true &&
-      !recoversThoroughly(scenario) && {
+      !sampleRuns(scenario).some(({ config }) => config.recovery === 'thorough') && {
         names: ['emptied followers'],
         why: 'no thorough recovery',
         remedy: `add --scenario ${adaptive.name}`,
       },
   ];
-}
-
-/** A scenario that has a thorough recovery draws it for most seeds. */
-function recoversThoroughly(scenario: Scenario): boolean {
-  const seeds = Array.from({ length: 20 }, (_, at) => ({ high: 0, low: at + 1 }));
-  return seeds.some((seed) => scenario.draw(seed, 3).config.recovery === 'thorough');
 }
 
 /** What a Raft may well have, although its peer does not declare or show it. */
