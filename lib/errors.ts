@@ -2,6 +2,7 @@
  * User-facing errors, and helpers that build their messages. Values from files or the command line
  * are truncated and escaped before they enter a message.
  */
+import { closestMatch } from 'leven';
 
 /**
  * The category of a {@link RaftSimError}. Codes are stable, so programs can rely on them. The manual's
@@ -166,55 +167,15 @@ function isList(value: unknown): value is readonly unknown[] {
 
 /** Returns the candidate closest to `word`, if it is close enough for `word` to be a typo. */
 export function closest(word: string, candidates: readonly string[]): string | undefined {
-  let best: string | undefined;
-  let bestDistance = Math.max(2, Math.floor(word.length / 3)) + 1;
-  for (const candidate of candidates) {
-    const distance = editDistance(word.slice(0, 100), candidate);
-    if (distance < bestDistance) {
-      best = candidate;
-      bestDistance = distance;
-    }
-  }
-  return best;
+  return closestMatch(word.slice(0, 100), candidates, {
+    maxDistance: Math.max(2, Math.floor(word.length / 3)),
+  });
 }
 
 /** Returns a hint such as `Did you mean 'chaos'?`, or `otherwise` if no candidate is close. */
 export function didYouMean(word: string, candidates: readonly string[], otherwise = ''): string {
   const guess = closest(word, candidates);
   return guess === undefined ? otherwise : `Did you mean '${guess}'?`;
-}
-
-/** Levenshtein distance. */
-export function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const change = row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(change, row[j]! + 1, next[j - 1]! + 1));
-    }
-    row = next;
-  }
-  return row[b.length]!;
-}
-
-/** Describes an operating system error, such as `EACCES (permission denied)`, without its path. */
-export function describeSystemError(error: unknown): string {
-  const code = systemErrorCode(error);
-  const words: Readonly<Record<string, string>> = {
-    EACCES: 'permission denied',
-    EPERM: 'operation not permitted',
-    EROFS: 'read-only file system',
-    ENOSPC: 'no space left',
-    EDQUOT: 'disk quota exceeded',
-    ENOTDIR: 'a file where a directory should be',
-    EEXIST: 'a file where a directory should be',
-    EISDIR: 'a directory where a file should be',
-    ENOENT: 'no such file or directory',
-    ENAMETOOLONG: 'name too long',
-    ELOOP: 'too many symbolic links',
-  };
-  return Object.hasOwn(words, code) ? `${code} (${words[code]})` : code;
 }
 
 /** Returns a system error's code, such as `EACCES`, or the name of any other error. */

@@ -9,6 +9,7 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import { describeDecision, describeReceipt } from '../../record/format/events.ts';
 import { printable } from '../../lib/errors.ts';
 import type { Export } from '../../project/config/load-peer.ts';
+import { findUpwards, folderWith } from '../../lib/node/find-upwards.ts';
 
 const MAX_DECISIONS_LISTED = 40;
 
@@ -161,7 +162,7 @@ function literal(text: string): string {
  */
 function detectEnvironment(directory: string): Environment {
   const real = realPath(directory);
-  const root = packageRoot(real);
+  const root = folderWith(real, 'package.json');
   const own = realPath(fileURLToPath(new URL('../..', import.meta.url)));
   if (root === own && import.meta.url.endsWith('.ts')) {
     const specifier = (path: string): string =>
@@ -182,7 +183,7 @@ function detectEnvironment(directory: string): Environment {
 function jestTestOf(name: string, directory: string): JestTest | null {
   const { runner, helper } = detectEnvironment(directory);
   if (runner !== 'jest' || helper.startsWith('.')) return null;
-  const root = packageRoot(realPath(directory))!;
+  const root = folderWith(realPath(directory), 'package.json')!;
   if (existsSync(join(root, OWN_CONFIGS.jest))) return null;
   return placeJestTest(root, relative(root, join(realPath(directory), name)));
 }
@@ -194,7 +195,7 @@ function jestTestOf(name: string, directory: string): JestTest | null {
 export function testFileName(name: string, directory: string, tested: Export | null): string {
   const jest = jestTestOf(name, directory);
   if (jest !== null) return relative(realPath(directory), jest.path);
-  const manifest = manifestText(packageRoot(realPath(directory)));
+  const manifest = manifestText(folderWith(realPath(directory), 'package.json'));
   const isCommonJs =
     /"type"\s*:\s*"commonjs"/.test(manifest) ||
     (!/"type"\s*:\s*"module"/.test(manifest) && tested?.module.path.endsWith('.mts') === true);
@@ -207,7 +208,7 @@ export function testCommand(directory: string): string {
   const { runner } = detectEnvironment(directory);
   const { exec } = packageManagerOf();
   if (runner !== 'node') {
-    const root = packageRoot(realPath(directory));
+    const root = folderWith(realPath(directory), 'package.json');
     const own = relative('.', join(root ?? '.', OWN_CONFIGS[runner]));
     if (runner === 'jest' && !existsSync(own)) {
       return jestCommand(root!).replace(/^jest/, `${exec} jest`);
@@ -215,7 +216,7 @@ export function testCommand(directory: string): string {
     const flag = existsSync(own) ? ` --config ${shellQuote(own)}` : '';
     return `${exec} ${runner === 'jest' ? 'jest' : 'vitest run'}${flag}`;
   }
-  if (findUpwards(resolve('.'), 'node_modules/tsx') !== null) return 'node --import tsx --test';
+  if (findUpwards('.', 'node_modules/tsx') !== null) return 'node --import tsx --test';
   // Node's support for TypeScript may be switched off.
   return Reflect.get(process.features, 'typescript') ? 'node --test' : `${exec} tsx --test`;
 }
@@ -237,18 +238,6 @@ function detectRunner(root: string | null): Environment['runner'] {
   }
   if (/"(?:jest|@jest\/globals)"\s*:/.test(text)) return 'jest';
   return /"vitest"\s*:/.test(text) ? 'vitest' : 'node';
-}
-
-/** The nearest directory, at or above `directory`, that has a package.json. */
-function packageRoot(directory: string): string | null {
-  return findUpwards(directory, 'package.json');
-}
-
-function findUpwards(directory: string, name: string): string | null {
-  for (let here = directory; ; here = dirname(here)) {
-    if (existsSync(join(here, name))) return here;
-    if (dirname(here) === here) return null;
-  }
 }
 
 /** Resolves symbolic links in a path whose last segments may not exist yet. */

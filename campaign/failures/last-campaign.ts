@@ -11,7 +11,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
-import { describeSystemError } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { configUnderTest, currentSetup, nameUnderTest } from '../../project/config/under-test.ts';
 import { writeArtefactTo } from '../../project/files/artefact.ts';
 import { nameFor, recordsFolder } from '../../project/files/state-directory.ts';

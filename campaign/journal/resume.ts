@@ -6,7 +6,8 @@
  */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { describeSystemError, printable, RaftSimError } from '../../lib/errors.ts';
+import { printable, RaftSimError } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import type { CampaignKind, JournalFile } from './campaign-kind.ts';

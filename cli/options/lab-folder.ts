@@ -4,7 +4,7 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { findUpwards } from '../../project/files/find-upwards.ts';
+import { findUpwards } from '../../lib/node/find-upwards.ts';
 import { namesIn } from '../../project/config/find-config.ts';
 
 export interface LabPackage {

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, statSync } from 'node:fs';
 import { isAbsolute, relative, sep } from 'node:path';
-import { repositoryRoot } from '../../project/files/find-upwards.ts';
+import { folderWith } from '../../lib/node/find-upwards.ts';
 import type { CampaignReport, ReportedFailure } from '../../project/config/reporter.ts';
 import { printable, systemErrorCode } from '../../lib/errors.ts';
 import { codeBlock, htmlText, markdownText } from '../../lib/node/markdown.ts';
@@ -34,7 +34,7 @@ export function formatAnnotation(failure: ReportedFailure, scenario: string): st
 /** GitHub resolves a file from the root of the repository, and cannot show one outside it. */
 function placeProperties(suspect: ReportedFailure['suspect']): string {
   if (suspect === undefined) return '';
-  const root = repositoryRoot('.') ?? process.env['GITHUB_WORKSPACE'] ?? '.';
+  const root = folderWith('.', '.git') ?? process.env['GITHUB_WORKSPACE'] ?? '.';
   const file = relative(root, suspect.file).replaceAll(sep, '/');
   if (file.startsWith('../') || isAbsolute(file)) return '';
   return `file=${escapeProperty(file)},line=${suspect.line},`;

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type { TsConfigJson } from 'get-tsconfig';
 import { parse } from 'jsonc-parser';
-import { findUpwards } from '../../project/files/find-upwards.ts';
+import { findUpwards } from '../../lib/node/find-upwards.ts';
 import { findOptionValue } from '../options/find-option.ts';
 
 /** Whether `path` is `directory` or lies below it. Both are absolute. */

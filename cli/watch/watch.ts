@@ -2,7 +2,8 @@
  * `fuzz --watch`: runs `fuzz --last-failed` after each save. Each round has a process of its own, and
  * this one never loads the user's code, so nothing in that code can end the watch.
  */
-import { describeSystemError, printable, systemErrorCode } from '../../lib/errors.ts';
+import { printable, systemErrorCode } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { findOptionValue } from '../options/find-option.ts';
 import { withPeerOption } from '../options/peer-argument.ts';
 import { ExitCode } from '../output/exit-codes.ts';

@@ -7,7 +7,9 @@ import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { describeSystemError, RaftSimError } from '../../lib/errors.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/node/system-errors.ts';
+import { cacheFolder } from '../../lib/node/cache-folder.ts';
 
 /** The least recently used programs are deleted beyond this size, unless used within a day. */
 const MAX_BYTES = 512 << 20;
@@ -21,7 +23,7 @@ export interface Cached {
 }
 
 export function cacheDirectory(): string {
-  return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'raft-sim', 'go');
+  return cacheFolder('go', homedir());
 }
 
 /** A digest of everything from which a program is built. */

@@ -2,7 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { describeSystemError, printable } from '../../lib/errors.ts';
+import { printable } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { withoutStepTimeout } from '../../lib/node/program-waits.ts';
 import { cacheDirectory, cacheKey, writing } from './cache.ts';
 import {

@@ -4,7 +4,8 @@ import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describeSystemError, RaftSimError } from '../../lib/errors.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { withoutStepTimeout } from '../../lib/node/program-waits.ts';
 import { cacheDirectory, cacheKey, writing } from './cache.ts';
 

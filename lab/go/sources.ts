@@ -5,10 +5,12 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import type { GoPackage } from '../../host/toolchain/packages.ts';
-import { describeSystemError, RaftSimError } from '../../lib/errors.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/node/system-errors.ts';
 import type { Edition } from '../api/guest.ts';
 import { LAB_TESTS } from '../suite/index.ts';
 import { importsOf, tokenise, closing, type Token } from '../../host/toolchain/tokens.ts';
+import { findUpwards } from '../../lib/node/find-upwards.ts';
 
 export interface SourceFile {
   /** Absolute. */
@@ -154,11 +156,10 @@ function requireMake(given: string, files: readonly SourceFile[]): void {
 }
 
 function findModule(directory: string): GoModule | null {
-  const path = join(directory, 'go.mod');
-  if (!existsSync(path))
-    return dirname(directory) === directory ? null : findModule(dirname(directory));
+  const path = findUpwards(directory, 'go.mod');
+  if (path === null) return null;
   const text = readFileSync(path, 'utf8');
-  return { root: directory, name: /^\s*module\s+"?([^\s"]+)/m.exec(text)?.[1] ?? '', text };
+  return { root: dirname(path), name: /^\s*module\s+"?([^\s"]+)/m.exec(text)?.[1] ?? '', text };
 }
 
 function isDirectory(path: string): boolean {

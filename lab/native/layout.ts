@@ -5,6 +5,7 @@ import type { GoContext } from '../../host/toolchain/go.ts';
 import { findWorkspace, listPackages, type GoPackage } from '../../host/toolchain/packages.ts';
 import { HOST } from '../../host/toolchain/scheduling-points.ts';
 import { importsOf, tokenise } from '../../host/toolchain/tokens.ts';
+import { foldersUp } from '../../lib/node/find-upwards.ts';
 
 export interface Layout {
   readonly context: GoContext;
@@ -28,7 +29,7 @@ export function findLayout(context: GoContext): Layout {
     const GOPATH = [...roots, workspace.env['GOPATH'] ?? ''].filter(Boolean).join(delimiter);
     return { source, directory, env: { ...context.env, GO111MODULE: 'off', GOPATH } };
   };
-  const roots = ancestors(directory).filter((each) => basename(each) === 'src');
+  const roots = foldersUp(dirname(directory)).filter((each) => basename(each) === 'src');
   const candidates = [workspace, ...roots.map((each) => inGopath(dirname(each)))];
   if (workspace.module !== null) candidates.push(inGopath());
   let best: { readonly layout: Layout; readonly errors: number } | undefined;
@@ -39,11 +40,6 @@ export function findLayout(context: GoContext): Layout {
     if (best === undefined || errors < best.errors) best = { layout, errors };
   }
   return best!.layout;
-}
-
-function ancestors(directory: string): readonly string[] {
-  const parent = dirname(directory);
-  return parent === directory ? [] : [parent, ...ancestors(parent)];
 }
 
 /** A program that the tester of 2026 starts for each server. */

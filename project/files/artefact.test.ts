@@ -74,7 +74,7 @@ describe('a user-specified path', () => {
     symlinkSync('a', join(directory, 'b'));
     symlinkSync('b', join(directory, 'a'));
     const error = errorOf(() => writeArtefactTo(join(directory, 'a'), 'text', '-o'));
-    expect(error.message).toContain('ELOOP (too many symbolic links)');
+    expect(error.message).toContain('ELOOP (too many symbolic links encountered)');
   });
 });
 

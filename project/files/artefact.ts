@@ -28,12 +28,9 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import {
-  RaftSimError,
-  printableLines,
-  describeSystemError,
-  systemErrorCode,
-} from '../../lib/errors.ts';
+import { RaftSimError, printableLines, systemErrorCode } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/node/system-errors.ts';
+import { findUpwards } from '../../lib/node/find-upwards.ts';
 
 /** A long text may come in parts, which are written one at a time. */
 type Content = Part | Iterable<string>;
@@ -365,9 +362,8 @@ function probeDestination(path: string): void {
 
 /** Like {@link tryDestination}, for files in a directory that need not exist yet. */
 function probeDirectory(directory: string): void {
-  let existing = resolve(directory);
   // On Windows, even the root may be missing.
-  while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing);
+  const existing = findUpwards(directory, '.') ?? directory;
   rmdirSync(mkdtempSync(join(existing, '.raft-sim-')));
 }
 

@@ -3,7 +3,9 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import Module from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { cacheFolder } from '../../lib/node/cache-folder.ts';
 
+/** Deno lacks this function, and a test there starts the command line to complete a report. */
 const { enableCompileCache } = Module as { enableCompileCache?: (directory: string) => unknown };
 
 const KEY = 'raft-sim compile cache';
@@ -13,12 +15,7 @@ const MAX_ENTRIES = 1_500;
 
 /** Enables the cache for the command line and its workers, if the user has a cache directory. */
 export function startCompileCache(): void {
-  const { XDG_CACHE_HOME, HOME = '', LOCALAPPDATA } = process.env;
-  const directory = join(
-    XDG_CACHE_HOME || LOCALAPPDATA || join(HOME, '.cache'),
-    'raft-sim',
-    'node',
-  );
+  const directory = cacheFolder('node', process.env['HOME'] ?? '');
   if (enableCompileCache === undefined || !isAbsolute(directory)) return;
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });

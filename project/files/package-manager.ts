@@ -1,6 +1,7 @@
 /** The package manager of the user's project, which printed commands must name. */
 import { existsSync, readFileSync } from 'node:fs';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { delimiter, join } from 'node:path';
+import { findUpwards, foldersUp } from '../../lib/node/find-upwards.ts';
 
 /** How each runs an installed program, adds a development dependency and marks its projects. */
 const MANAGERS = {
@@ -26,7 +27,9 @@ export interface PackageManager {
 export function packageManagerOf(directory = '.'): PackageManager {
   const agent = process.env['npm_config_user_agent'] ?? '';
   const name =
-    declaredIn(resolve(directory)) ?? NAMES.find((each) => agent.startsWith(`${each}/`)) ?? 'npm';
+    foldersUp(directory).values().map(declaredIn).find(Boolean) ??
+    NAMES.find((each) => agent.startsWith(`${each}/`)) ??
+    'npm';
   return { name, ...MANAGERS[name] };
 }
 
@@ -34,10 +37,10 @@ function declaredIn(directory: string): Name | undefined {
   const manifest = join(directory, 'package.json');
   const text = existsSync(manifest) ? readFileSync(manifest, 'utf8') : '';
   const [, field] = /"packageManager"\s*:\s*"(\w+)@/.exec(text) ?? [];
-  const name =
+  return (
     NAMES.find((each) => each === field) ??
-    NAMES.find((each) => existsSync(join(directory, MANAGERS[each].lockFile)));
-  return name ?? (dirname(directory) === directory ? undefined : declaredIn(dirname(directory)));
+    NAMES.find((each) => existsSync(join(directory, MANAGERS[each].lockFile)))
+  );
 }
 
 /** The words that start the installed raft-sim in `directory`. */
@@ -51,9 +54,7 @@ export function installedCommand(directory = '.'): string {
 
 /** Whether a package manager finds raft-sim from `directory`, because a project there has it. */
 export function isInstalledAt(directory: string): boolean {
-  const has = (path: string): boolean => existsSync(join(directory, path));
-  if (has('node_modules/.bin/raft-sim') || has('.pnp.cjs')) return true;
-  return dirname(directory) !== directory && isInstalledAt(dirname(directory));
+  return ['node_modules/.bin/raft-sim', '.pnp.cjs'].some((name) => findUpwards(directory, name));
 }
 
 /** Whether the user's shell finds raft-sim. What npx adds to the PATH lasts only for its command. */

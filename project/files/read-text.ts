@@ -1,7 +1,8 @@
 /** Reads untrusted text files. */
 import { closeSync, constants, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
 import { MAX_FILE_SIZE } from '../../sim/schedule/file/checked-json.ts';
-import { RaftSimError, describeSystemError } from '../../lib/errors.ts';
+import { RaftSimError } from '../../lib/errors.ts';
+import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { positionIn } from '../../lib/json-scanner.ts';
 
 /**

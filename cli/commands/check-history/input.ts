@@ -1,7 +1,8 @@
 /** Reads a history from a file, a pipe or standard input, within the limits of the heap. */
 import { createReadStream, statSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
-import { describeSystemError, RaftSimError } from '../../../lib/errors.ts';
+import { RaftSimError } from '../../../lib/errors.ts';
+import { describeSystemError } from '../../../lib/node/system-errors.ts';
 import { HEAP_HINT } from '../../../linearizability/read/calls.ts';
 import {
   readHistoryFile,

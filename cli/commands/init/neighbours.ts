@@ -6,6 +6,7 @@ import type * as GetTsconfig from 'get-tsconfig';
 import type { ParseError } from 'jsonc-parser';
 import { jsonc, readJsonBytes, textOf, withMember } from './json-file.ts';
 import type { Revision } from './write-project.ts';
+import { foldersUp } from '../../../lib/node/find-upwards.ts';
 
 // Other commands should not pay for loading it.
 const load = (name: string): unknown => createRequire(import.meta.url)(name);
@@ -21,9 +22,9 @@ export function excludeFromCompilers(
   directory: string,
   root: string,
 ): Revision[] {
-  const here = listConfigs(directory).flatMap((config) => exclude(paths, config) ?? []);
-  const isLast = directory === root || dirname(directory) === directory;
-  return isLast ? here : [...here, ...excludeFromCompilers(paths, dirname(directory), root)];
+  return foldersUp(directory, { last: root })
+    .flatMap(listConfigs)
+    .flatMap((config) => exclude(paths, config) ?? []);
 }
 
 function listConfigs(directory: string): string[] {

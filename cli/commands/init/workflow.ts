@@ -1,7 +1,7 @@
 /** The GitHub workflow of a new project. */
 import { existsSync } from 'node:fs';
-import { dirname, join, posix, relative, resolve, sep } from 'node:path';
-import { repositoryRoot } from '../../../project/files/find-upwards.ts';
+import { join, posix, relative, resolve, sep } from 'node:path';
+import { folderWith, foldersUp } from '../../../lib/node/find-upwards.ts';
 import { packageManagerOf } from '../../../project/files/package-manager.ts';
 
 export interface Workflow {
@@ -26,7 +26,7 @@ export function workflowOf(
   needsGo: boolean,
 ): Workflow {
   const project = resolve(directory);
-  const root = repositoryRoot(project) ?? project;
+  const root = folderWith(project, '.git') ?? project;
   const fromRoot = (folder: string): string => relative(root, folder).replaceAll(sep, '/') || '.';
   const { name, lockFile } = packageManagerOf(project);
   // The user's code may import the packages of these projects, and raft-sim may be one of them.
@@ -79,10 +79,8 @@ ${commands.map((command) => `      - run: ${command}`).join('\n')}
 
 /** The folders above `folder` that have a lock file, from `root` down. */
 function lockedFoldersAbove(folder: string, root: string): string[] {
-  if (folder === root) return [];
-  const parent = dirname(folder);
-  const isLocked = existsSync(join(parent, packageManagerOf(parent).lockFile));
-  return [...lockedFoldersAbove(parent, root), ...(isLocked ? [parent] : [])];
+  const above = foldersUp(folder, { last: root }).slice(1).toReversed();
+  return above.filter((each) => existsSync(join(each, packageManagerOf(each).lockFile)));
 }
 
 function installIn(folder: string): string {
