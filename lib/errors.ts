@@ -98,6 +98,22 @@ export class RaftSimError extends Error {
   }
 }
 
+/** Returns the result of `work`, or the RaftSimError that it throws. */
+export function resultOrError<T>(work: () => T): T | RaftSimError {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof RaftSimError) return error;
+    throw error;
+  }
+}
+
+/** Returns the result of `work`, or `fallback` if that throws a RaftSimError. */
+export function resultOr<T, F>(fallback: F, work: () => T): T | F {
+  const result = resultOrError(work);
+  return result instanceof RaftSimError ? fallback : result;
+}
+
 /** A usage error that names its own place in the user's code, whichever module was loading. */
 export class SetUpError extends RaftSimError {
   constructor(details: ErrorDetails) {

@@ -50,10 +50,9 @@ describe('a corpus', () => {
 
   test('may be missing, unless it was requested', () => {
     const none = join(directory, 'none');
-    expect(readRegressions(none, true)).toEqual([]);
     expect(errorOf(() => readRegressions(none)).code).toBe('E_FILE');
     writeFileSync(none, '');
-    expect(errorOf(() => readRegressions(none, true)).code).toBe('E_FILE');
+    expect(errorOf(() => readRegressions(none)).code).toBe('E_FILE');
   });
 
   test('rejects an invalid file by name', () => {

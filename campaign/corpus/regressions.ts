@@ -2,12 +2,11 @@
  * The regression corpus: a directory of decision schedules that once violated an invariant, one per
  * file. A campaign replays them against the current code before it runs any seed.
  */
-import { existsSync } from 'node:fs';
 import type { Peer } from '../../contract/peer.ts';
 import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import { withRules, type RuleChoice } from '../../sim/schedule/config.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
-import { RaftSimError } from '../../lib/errors.ts';
+import { RaftSimError, resultOr } from '../../lib/errors.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import {
   scheduleFilesIn,
@@ -56,10 +55,9 @@ export function readRegression(path: string, read = readSchedule): Regression {
 
 /**
  * Reads all schedules of a corpus, ordered by name. Throws RaftSimError at the first invalid file,
- * or if `directory` cannot be listed. With `optional`, the directory need not exist.
+ * or if `directory` cannot be listed.
  */
-export function readRegressions(directory: string, optional = false): readonly Regression[] {
-  if (optional && !existsSync(directory)) return [];
+export function readRegressions(directory: string): readonly Regression[] {
   return scheduleFilesIn(directory, 'a directory with schedule files').map((path) =>
     readRegression(path, readForAnyPeer),
   );
@@ -91,11 +89,6 @@ export function runRegression({ file, path }: Regression, peer: Peer): RecordedR
 
 /** Whether `peer` violates a check in a regression that may be another peer's file. */
 export function isFailedBy(regression: Regression, peer: Peer): boolean {
-  try {
-    return runRegression(regression, peer).result.violation !== null;
-  } catch (error) {
-    // The file may name an option or a check that only its own peer has.
-    if (error instanceof RaftSimError) return false;
-    throw error;
-  }
+  // The file may name an option or a check that only its own peer has.
+  return resultOr(false, () => runRegression(regression, peer).result.violation !== null);
 }

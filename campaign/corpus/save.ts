@@ -22,7 +22,7 @@ import { writeArtefact } from '../../project/files/artefact.ts';
 import { requireOwnPass } from '../../project/files/recorded-peer.ts';
 import { fileOfRun, recordRun, type RecordedRun } from '../../project/files/recorded-run.ts';
 import { regressionTest, testFileName } from './test-file.ts';
-import { compare, replay } from '../failures/replay.ts';
+import { compare, replay, notFailing } from '../failures/replay.ts';
 import { readFailure } from '../failures/stored.ts';
 import { measureDrift } from '../../project/files/schedule-drift.ts';
 import { upgradeDoubt } from '../../project/files/upgrade-doubt.ts';
@@ -119,6 +119,8 @@ function affectsRuns({ invariants, options, scenarios, strategies }: Config): bo
 }
 
 const OPTION = '--directory';
+const ONLY_FAILURES =
+  'The corpus holds schedules that once failed. To save the failure of your own assertion, turn it into an invariant with withInvariant.';
 
 function requireFree(path: string, text: string): void {
   if (existsSync(path) && readFileSync(path, 'utf8') !== text) throw nameTaken(path);
@@ -157,7 +159,7 @@ function toSavedForm(file: ScheduleFile, scenario: Scenario, source: string): Sa
       result: run.result,
     };
   }
-  if (run.result.violation === null) throw notFailing(source, run.result);
+  if (run.result.violation === null) throw notFailing(source, run.result.limit, ONLY_FAILURES);
   const written = toDecisionSchedule(scenario, schedule, run.result, source);
   return {
     saved: fileOfRun(scenario.peer, written.schedule, written.run),
@@ -203,16 +205,5 @@ function toDecisionSchedule(
     found: again === null ? 'no violation' : `a violation of ${again.property}`,
     expected: `a violation of ${violation?.property ?? '?'} when converted to decisions`,
     hint: 'A run of a peer that mutates its inputs cannot be saved.',
-  });
-}
-
-function notFailing(source: string, { limit }: RunResult): RaftSimError {
-  return new RaftSimError('E_USAGE', {
-    source,
-    found: limit
-      ? `a run without a verdict (${limit.message})`
-      : 'a run that violates no invariant',
-    expected: limit ? 'a violation' : 'one that does',
-    hint: 'The corpus holds schedules that once failed. To save the failure of your own assertion, turn it into an invariant with withInvariant.',
   });
 }

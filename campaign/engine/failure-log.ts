@@ -1,10 +1,10 @@
 /**
  * Deduplicates the failures of a campaign. Each distinct failure is triaged once, up to a limit.
  */
-import { createHash } from 'node:crypto';
 import { RaftSimError } from '../../lib/errors.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { localIdentity, signatureOf } from '../../sim/check/signature.ts';
+import { shortDigest } from '../../lib/node/digest.ts';
 
 /** The failures found before an interruption. */
 export interface KnownFailures {
@@ -64,12 +64,12 @@ export class FailureLog<R> {
 
 /** The stored form of a signature. Its length does not depend on text from the peer. */
 export function signatureDigest(violation: Violation): string {
-  return digestOf(signatureOf(violation));
+  return shortDigest(signatureOf(violation));
 }
 
 /** The stored form of an identity. It never equals the digest of a signature. */
 export function identityDigest(identity: string): string {
-  return digestOf(`identity ${identity}`);
+  return shortDigest(`identity ${identity}`);
 }
 
 /** The stored form of an identity without the line at which the peer threw, which edits move. */
@@ -81,8 +81,4 @@ export function portableDigest(identity: string): string {
 export function digestsOf(identity: string, violation: Violation): string[] {
   const texts = new Set([identity, localIdentity(identity, violation)]);
   return [...texts].flatMap((text) => [portableDigest(text), identityDigest(text)]);
-}
-
-function digestOf(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }

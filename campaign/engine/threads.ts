@@ -1,6 +1,5 @@
 /** The pool of worker threads, each under a watchdog. */
 import { setMaxListeners } from 'node:events';
-import { BroadcastChannel } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import { workerUrl } from '../../lib/node/library.ts';
 import { unpack, strayError, type Delivery } from './errors.ts';
@@ -13,6 +12,7 @@ import {
   type Loss,
   type RunBounds,
 } from '../watchdog/watchdog.ts';
+import { broadcast } from './broadcast.ts';
 
 const WORKER_HEAP_MB = 2_048;
 
@@ -59,10 +59,7 @@ export function createThreads<T>(count: number, filename: string = workerUrl()):
  * supervisor (host/process/supervisor.ts) listens on this channel.
  */
 function killPrograms(threadId: number): void {
-  const channel = new BroadcastChannel('raft-sim: terminating thread');
-  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- this is no window
-  channel.postMessage(threadId);
-  channel.close();
+  broadcast('raft-sim: terminating thread', threadId);
 }
 
 /** The message that a worker receives. */

@@ -103,6 +103,14 @@ export function requireApplicable({ inapplicable }: RunResult, source: string): 
   });
 }
 
+/** The error for a run that a command needs to fail. It has passed, or has reached `limit`. */
+export function notFailing(source: string, limit: RunResult['limit'], hint: string): RaftSimError {
+  const [found, expected] = limit
+    ? [`a run without a verdict (${limit.message})`, 'a violation']
+    : ['a run that violates no invariant', 'one that does'];
+  return new RaftSimError('E_USAGE', { source, found, expected, hint });
+}
+
 /** Whether other code or another release explains a run that takes other steps than the file's. */
 export function mayDiffer(file: Pick<ScheduleFile, 'engine' | 'peer'>): boolean {
   return isUpgraded(file) || hasCodeChanged(file);
@@ -133,8 +141,8 @@ export function compare(file: ScheduleFile, run: RecordedRun, source: string): C
     : `first different ${between(expect, run)}`;
   throw new RaftSimError('E_DIVERGED', {
     source,
-    found: `${outcome(result)}, hash ${result.hash} after ${result.events} events, ${where}`,
-    expected: `${recordedOutcome(expect)}, hash ${expect.hash} after ${expect.position} events, as the file recorded`,
+    found: `${describeVerdict(expectationOf(run))}, hash ${result.hash} after ${result.events} events, ${where}`,
+    expected: `${describeVerdict(expect)}, hash ${expect.hash} after ${expect.position} events, as the file recorded`,
     hint:
       'The peer, the checks or the simulator has changed since the file was written, or the file was edited. ' +
       'If the change is intended, remove the outcome ("expect": null) and replay again.',
@@ -184,12 +192,7 @@ const EXPECTED_FIELDS = [
   'checkpoints',
 ] as const satisfies readonly (keyof Expectation)[];
 
-function outcome({ verdict, violation }: RunResult): string {
-  if (verdict === 'violation') return `violation of ${violation?.property ?? '?'}`;
-  return verdict;
-}
-
-function recordedOutcome({ verdict, property }: Expectation): string {
+function describeVerdict({ verdict, property }: Expectation): string {
   return verdict === 'violation' ? `violation of ${property ?? '?'}` : verdict;
 }
 

@@ -4,7 +4,7 @@
  * run that does not apply, says nothing.
  */
 import type { Peer } from '../../contract/peer.ts';
-import { RaftSimError } from '../../lib/errors.ts';
+import { resultOr } from '../../lib/errors.ts';
 import { configUnderTest } from '../../project/config/under-test.ts';
 import { BUILT_IN } from '../../scenarios/built-in.ts';
 import { isBuiltInPeer } from '../../scenarios/resolve-subject.ts';
@@ -68,8 +68,8 @@ export function failingStray(
   return [...(isOrphan ? [schedule.config] : []), obeying]
     .map((config) => ({ ...file, schedule: { ...schedule, config: withRules(config, rules) } }))
     .find((tried) => {
-      const result = unlessRefused(() => retry(peer, { files: [tried], known, baseline }))?.run
-        ?.result;
+      const result = resultOr(undefined, () => retry(peer, { files: [tried], known, baseline }))
+        ?.run?.result;
       if (result?.violation == null) return false;
       const { property, kind } = result.violation;
       if (mayBeChance(peer, property, { known, baseline })) return false;
@@ -79,13 +79,4 @@ export function failingStray(
         (kind !== 'contract' && !isForeign && plain.peers >= peersMin)
       );
     });
-}
-
-function unlessRefused<T>(run: () => T): T | undefined {
-  try {
-    return run();
-  } catch (error) {
-    if (error instanceof RaftSimError) return undefined;
-    throw error;
-  }
 }

@@ -5,7 +5,6 @@
  * claims the creator's place in the same way.
  */
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import {
   existsSync,
   mkdirSync,
@@ -17,6 +16,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { systemErrorCode } from '../../lib/errors.ts';
+import { shortDigest } from '../../lib/node/digest.ts';
 
 /** The file in a claim that identifies its creator. */
 const CREATOR_FILE = 'maker.json';
@@ -98,7 +98,7 @@ function moveOrReadRival(own: string, claim: string): ProcessId | null {
 }
 
 function claimId({ pid, started }: ProcessId): string {
-  return createHash('sha256').update(`${pid} ${started}`).digest('hex').slice(0, 8);
+  return shortDigest(`${pid} ${started}`).slice(0, 8);
 }
 
 /** Identifies a process even if its pid is reused later. */

@@ -6,7 +6,7 @@
  */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { printable, RaftSimError } from '../../lib/errors.ts';
+import { printable, RaftSimError, resultOrError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
@@ -63,12 +63,8 @@ export function findInterrupted<Q, S>(
   }
   if (others.length === 0) return only;
   const choices = idle.map((path) => {
-    try {
-      return printable(`${path} (${describe(read(path, kind))})`, 300);
-    } catch (error) {
-      if (!(error instanceof RaftSimError)) throw error;
-      return printable(`${path} (${error.code})`, 300);
-    }
+    const about = resultOrError(() => describe(read(path, kind)));
+    return printable(`${path} (${typeof about === 'string' ? about : about.code})`, 300);
   });
   throw new RaftSimError('E_USAGE', {
     source: directory,
@@ -199,11 +195,7 @@ function namesIn(directory: string): readonly string[] {
 
 /** An unreadable file counts as interrupted, so that opening it reports the cause. */
 function isInterrupted<Q, S>(path: string, kind: CampaignKind<Q, S>): boolean {
-  try {
-    const file = read(path, kind);
-    return !isFinished(file) && !isAlive(file.owner);
-  } catch (error) {
-    if (error instanceof RaftSimError) return error.path !== 'kind';
-    throw error;
-  }
+  const file = resultOrError(() => read(path, kind));
+  if (file instanceof RaftSimError) return file.path !== 'kind';
+  return !isFinished(file) && !isAlive(file.owner);
 }

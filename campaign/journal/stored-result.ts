@@ -1,9 +1,9 @@
 /** Reads what a journal of any kind and any release has recorded, for a report that repeats no run. */
 import { z } from 'zod';
-import { RaftSimError } from '../../lib/errors.ts';
+import { resultOr } from '../../lib/errors.ts';
 import { isEarlierVersion } from '../../lib/node/package-version.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
-import { fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
+import { fieldOf, parseWith } from '../../sim/schedule/file/errors.ts';
 import { bool, text } from '../../sim/schedule/file/fields.ts';
 import { longList } from '../../sim/schedule/file/list.ts';
 import { carried, count, hex, limits, name, seed, shard } from './fields.ts';
@@ -89,14 +89,9 @@ export function readStoredResult(path: string): StoredResult {
   const input = readTextFile(path, JOURNAL);
   const kind = parseKind(input, path);
   const parsed = migrateJournal(parseJournalJson(input, path));
-  const read = <T>(schema: z.ZodType<T>): T => {
-    const result = schema.safeParse(parsed, { jitless: true });
-    if (!result.success) throw schemaError(parsed, result.error.issues, path);
-    return result.data;
-  };
   return kind === 'fuzz' || kind === 'coverage'
-    ? { ...read(seedsSchema), path, kind }
-    : { ...read(otherSchema), path, kind: 'other' };
+    ? { ...parseWith(seedsSchema, parsed, path), path, kind }
+    : { ...parseWith(otherSchema, parsed, path), path, kind: 'other' };
 }
 
 /** Counts the runs of a result that have failed in a way that was not known. */
@@ -125,12 +120,9 @@ export function hasFailed(result: StoredResult): boolean {
  * opens it as a current journal, which reports the cause.
  */
 export function isEarlierJournal(path: string): boolean {
-  try {
+  return resultOr(false, () => {
     const parsed = parseJournalJson(readTextFile(path, JOURNAL), path);
     const version = fieldOf(fieldOf(parsed, 'engine'), 'version');
     return typeof version === 'string' && isEarlierVersion(version);
-  } catch (error) {
-    if (error instanceof RaftSimError) return false;
-    throw error;
-  }
+  });
 }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { readRecords, type LastFailure } from '../../campaign/failures/last-campaign.ts';
-import { RaftSimError } from '../../lib/errors.ts';
+import { resultOr } from '../../lib/errors.ts';
 import { isFormerScenario } from '../../project/config/expired-seeds.ts';
 import { CONFIG_FILE, originOf } from '../../project/config/under-test.ts';
 import { readForAnyPeer } from '../../project/files/read-schedule.ts';
@@ -38,9 +38,9 @@ export function failuresOfSeed(seed: string): readonly SeedFailure[] {
         options: isLoaded(record) ? null : formatWords(optionsToLoad(record)),
       })),
   );
-  const ofProperties = unlessUnreadable(() => filesIn(failuresFolder()))
+  const ofProperties = resultOr([], () => filesIn(failuresFolder()))
     .filter(({ file }) => basename(file).startsWith('property-'))
-    .flatMap(({ file, atMs }) => unlessUnreadable(() => readFailure(file, atMs, seed)));
+    .flatMap(({ file, atMs }) => resultOr([], () => readFailure(file, atMs, seed)));
   return [...ofCampaigns, ...ofProperties]
     .filter(({ scenario }) => !isFormerScenario(scenario))
     .toSorted((a, b) => b.atMs - a.atMs);
@@ -63,13 +63,4 @@ function readFailure(path: string, atMs: number, seed: string): readonly SeedFai
     : formatWords([CONFIG_FILE.test(file) ? '--config' : '--peer', file]);
   const target = shellQuote(fromHere(path));
   return [{ atMs, property: expect.property, scenario: schedule.scenario, target, options }];
-}
-
-function unlessUnreadable<T>(read: () => readonly T[]): readonly T[] {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof RaftSimError) return [];
-    throw error;
-  }
 }

@@ -1,5 +1,5 @@
 /** The environment of a long-running command: a clock, graceful interruption and a progress bar. */
-import { stopReruns } from '../../campaign/failures/rerun.ts';
+import { stopSideThread } from '../../campaign/engine/side-thread.ts';
 import type { ExitCode } from './exit-codes.ts';
 import { createProgress, nowMs, type ProgressOptions } from './progress.ts';
 import { catchSignals } from './signals.ts';
@@ -39,7 +39,7 @@ export async function withProgress<P>(
     return signals.exitCode() ?? code;
   } finally {
     pause();
-    await stopReruns();
+    await stopSideThread();
     signals.release();
   }
 }

@@ -1,6 +1,6 @@
 /** Converts a run to a form that a file can hold. A passing seed does not load this module, nor the parser. */
 import type { Peer } from '../../contract/peer.ts';
-import { RaftSimError } from '../../lib/errors.ts';
+import { RaftSimError, resultOrError } from '../../lib/errors.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { tokenOf } from '../../sim/random/seed-token.ts';
@@ -53,13 +53,8 @@ export function decidedRun(
 
 /** Returns the error with which readers would reject `file`, or null. */
 export function readError(file: ScheduleFile): RaftSimError | null {
-  try {
-    parseScheduleFile(printScheduleFile(file), 'the schedule');
-    return null;
-  } catch (error) {
-    if (error instanceof RaftSimError) return error;
-    throw error;
-  }
+  const read = resultOrError(() => parseScheduleFile(printScheduleFile(file), 'the schedule'));
+  return read instanceof RaftSimError ? read : null;
 }
 
 /** Records the simplest conversion that has the walk's violation, or else the one that is closest to it. */

@@ -2,7 +2,6 @@
  * Judges whether a stored failure that passes still tests its bug. A repair changes the run from the faulty step
  * on. Another edit may change it earlier, and the file is then of use only if an adaptation reaches that step.
  */
-import { createHash } from 'node:crypto';
 import type { Peer } from '../../contract/peer.ts';
 import { describeDecision } from '../../record/format/events.ts';
 import type { Adaptation } from '../../search/adapt/adapt.ts';
@@ -15,6 +14,7 @@ import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts';
 import { adaptFile } from './adapted-run.ts';
+import { shortDigest } from '../../lib/node/digest.ts';
 
 export interface Drift {
   /** A clause that says where the run has left the file. */
@@ -44,8 +44,7 @@ export function measureDrift(peer: Peer, file: ScheduleFile): Drift | undefined 
     ...lost,
   ]);
   // A dead test has nothing more to lose, so a later refactoring must not undo its acknowledgement.
-  const hash = createHash('sha256').update(drift.isDead ? 'dead' : course);
-  return { ...drift, digest: hash.digest('hex').slice(0, 16) };
+  return { ...drift, digest: shortDigest(drift.isDead ? 'dead' : course) };
 }
 
 const LOST_OPERATIONS = {

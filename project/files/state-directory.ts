@@ -1,6 +1,6 @@
 /** Where raft-sim keeps a user's private state, outside any project. */
-import { createHash } from 'node:crypto';
 import { isAbsolute, join } from 'node:path';
+import { shortDigest } from '../../lib/node/digest.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -18,7 +18,7 @@ export function stateDirectory(
 
 /** Returns a file name that stands for `value`. */
 export function nameFor(value: unknown): string {
-  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
+  return shortDigest(JSON.stringify(value));
 }
 
 /** The folder for the campaigns that ran in the current directory; null if there can be none. */

@@ -11,7 +11,7 @@ import type { LabTest } from '../../lab/suite/lab-test.ts';
 import { ALL_LAB_TESTS, testOfAnyEdition } from '../../lab/suite/index.ts';
 import { checkOutcome } from '../../sim/schedule/file/checks.ts';
 import { MAX_STRING, parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
-import { checkFormat, fieldOf, schemaError } from '../../sim/schedule/file/errors.ts';
+import { checkFormat, fieldOf, parseWith } from '../../sim/schedule/file/errors.ts';
 import { text } from '../../sim/schedule/file/fields.ts';
 import { list } from '../../sim/schedule/file/list.ts';
 import { migrateRules } from '../../sim/schedule/file/migrate.ts';
@@ -52,9 +52,7 @@ export function parseLabRunFile(input: string, source: string): LabRunFile {
   checkFormat(stored, source, LAB_RUN_FORMAT, LAB_RUN_VERSION);
   const isOld = Number(fieldOf(stored, 'formatVersion')) <= LAST_VERSIONED_FORMAT;
   const parsed = isOld ? migrateRules(stored) : stored;
-  const result = schema.safeParse(parsed, { jitless: true });
-  if (!result.success) throw schemaError(parsed, result.error.issues, source);
-  const { data } = result;
+  const data = parseWith(schema, parsed, source);
   const test = testOfAnyEdition(data.test);
   if (test === undefined) {
     const names = ALL_LAB_TESTS.map(({ name }) => name);

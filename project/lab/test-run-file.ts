@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { jsonText } from '../../lib/errors.ts';
 import { relativePath } from '../../lib/portable-paths.ts';
 import { MAX_STRING, parseCheckedJson } from '../../sim/schedule/file/checked-json.ts';
-import { checkFormat, schemaError } from '../../sim/schedule/file/errors.ts';
+import { checkFormat, parseWith } from '../../sim/schedule/file/errors.ts';
 import { bool, hash, int, text } from '../../sim/schedule/file/fields.ts';
 import { scheduleFileSchema } from '../../sim/schedule/file/schema.ts';
 import { TEST_RUN_FORMAT } from '../files/lab-formats.ts';
@@ -52,9 +52,7 @@ export type TestRunFile = Omit<z.infer<typeof schema>, 'format' | 'formatVersion
 export function parseTestRunFile(input: string, source: string): TestRunFile {
   const parsed = parseCheckedJson(input, source, 'a run of a Go test');
   checkFormat(parsed, source, TEST_RUN_FORMAT, TEST_RUN_VERSION);
-  const result = schema.safeParse(parsed, { jitless: true });
-  if (!result.success) throw schemaError(parsed, result.error.issues, source);
-  return result.data;
+  return parseWith(schema, parsed, source);
 }
 
 export function printTestRunFile(file: TestRunFile): string {

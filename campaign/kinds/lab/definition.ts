@@ -4,12 +4,12 @@ import { describeValue } from '../../../lib/errors.ts';
 import { TESTS_OF_ALL_EDITIONS } from '../../../lab/suite/index.ts';
 import { int, oneOf, bool } from '../../../sim/schedule/file/fields.ts';
 import { list, longList } from '../../../sim/schedule/file/list.ts';
-import type { LimitNote, RunId } from '../../engine/kind.ts';
+import type { LimitNote } from '../../engine/kind.ts';
 import { hasSeed } from '../../engine/seed-set.ts';
 import { otherPeerError } from '../../../project/files/read-schedule.ts';
 import { toLabFailureNote, type LabFailureNote, type LabFailureReport } from './failure.ts';
 import { addLabSums, labTotalsOf, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
-import { labRunCount, type LabSpec } from './runs.ts';
+import { labRunCount, type LabSpec, runOrder } from './runs.ts';
 import { restoreLabFailure } from './stored-failure.ts';
 import { MAX_FAILURES } from '../fuzz/definition.ts';
 import {
@@ -27,7 +27,6 @@ import {
   type FieldsOf,
 } from '../../journal/fields.ts';
 import {
-  bySeed,
   firstOfEach,
   mergedOutcome,
   triageAll,
@@ -116,9 +115,7 @@ export const labKind: CampaignKind<StoredLabRequest, LabState, LabOutcome, LabFa
   sizeOf: labRunCount,
   emptyState: { sums: NO_LAB_RUNS, found: [], limits: [], elapsedMs: 0 },
   add(sum, more, { request: { tests }, ...origin }) {
-    // All tests run with one seed before any runs with the next.
-    const order = (a: RunId, b: RunId): number =>
-      bySeed(a, b) || tests.indexOf(a.test ?? '') - tests.indexOf(b.test ?? '');
+    const order = runOrder(tests);
     return {
       sums: addLabSums(sum.sums, more.sums),
       found: firstOfEach(sum.found, more.found, origin, order),

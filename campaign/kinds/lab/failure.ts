@@ -2,13 +2,12 @@
  * The report of a failing lab run. Its first file names the test and the seed. A rerun in a worker
  * then adds the last events before the failure, and replaces the file with a schedule if possible.
  */
-import { createHash } from 'node:crypto';
 import { NONE, type PeerMessage } from '../../../contract/peer.ts';
 import { LAB_RAFT, labConfig } from '../../../lab/cluster/simulated-cluster.ts';
 import { violationIn } from '../../../lab/record.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import type { LabRun } from '../../../lab/run.ts';
-import { printable, RaftSimError } from '../../../lib/errors.ts';
+import { printable, RaftSimError, resultOrError } from '../../../lib/errors.ts';
 import { subjectUnderTest, type LabSubject } from '../../../project/lab/subject.ts';
 import { originOf } from '../../../project/config/under-test.ts';
 import { writeArtefact } from '../../../project/files/artefact.ts';
@@ -29,6 +28,7 @@ import { beginRun } from '../../watchdog/status.ts';
 import { diagnoseLabFailure, type LabDiagnosis } from './diagnosis.ts';
 import { registeredTest, type LabFinding, type LabRunId } from './runs.ts';
 import { requireSameRun, traceLab, type LabTraceSink } from './trace.ts';
+import { shortDigest } from '../../../lib/node/digest.ts';
 
 /** How many events before a failure are reported. */
 const EVENTS_KEPT = 12;
@@ -193,8 +193,12 @@ export function toLabFailureNote({
   seed,
   run,
 }: LabFailureReport): LabFailureNote {
-  const signature = createHash('sha256').update(labSignatureOf({ test, seed, run })).digest('hex');
-  return { test, seed, hash: run.hash, signature: signature.slice(0, 16) };
+  return {
+    test,
+    seed,
+    hash: run.hash,
+    signature: shortDigest(labSignatureOf({ test, seed, run })),
+  };
 }
 
 type Written = Pick<LabFailureReport, 'artefact' | 'isSchedule' | 'artefactError'>;
@@ -211,18 +215,11 @@ export function labFileName({ test, seed }: LabRunId, hash: string): string {
 function write(report: LabFailureReport, directory: string | null, text: string): boolean {
   if (directory === null) return false;
   const { test, seed, run } = report;
-  try {
-    report.artefact = writeArtefact(
-      directory,
-      labFileName({ test: test.name, seed }, run.hash),
-      text,
-    );
-    return true;
-  } catch (error) {
-    if (!(error instanceof RaftSimError)) throw error;
-    report.artefactError = error;
-    return false;
-  }
+  const name = labFileName({ test: test.name, seed }, run.hash);
+  const path = resultOrError(() => writeArtefact(directory, name, text));
+  if (path instanceof RaftSimError) report.artefactError = path;
+  else report.artefact = path;
+  return typeof path === 'string';
 }
 
 /** The text of a file that identifies a failing run by its test and seed. */

@@ -29,6 +29,7 @@ import {
   type LabRunId,
   type LabSpec,
   type LabTally,
+  combine,
 } from './runs.ts';
 import { findLabDivergence } from './trace.ts';
 
@@ -104,7 +105,7 @@ export async function runLabCampaign(
 export function labTotalsOf({ tests }: LabSpec, sums: LabSums): LabTotals {
   const { repeats, events, seconds, digest } = sums;
   const totals = tests.map((test) =>
-    testTotalsOf(sums.tests.find((each) => each.test === test) ?? sumsOfTest(test, [])),
+    testTotalsOf(sums.tests.find((each) => each.test === test) ?? noRunsOf(test)),
   );
   return {
     runs: sum(totals.map(({ runs }) => runs)),
@@ -134,27 +135,22 @@ export function addLabRuns(
         code = NO_REACHED_CODE,
       } = tally;
       const digest = addRun(NO_RUN_DIGEST, `${test} ${seed}`, hashes[i]!);
-      const tests = [sumsOfTest(test, [tally])];
+      const tests = [sumsOfRun(tally)];
       return addLabSums(all, { ...checkCounts, repeats: 0, events, seconds, digest, tests, code });
     },
     { ...sums, repeats: sums.repeats + repeats },
   );
 }
 
-function sumsOfTest(test: string, tallies: readonly LabTally[]): LabTestSums {
-  const having = (verdict: LabTally['verdict']): readonly LabTally[] =>
-    tallies.filter((each) => each.verdict === verdict);
-  const [passed, failed] = [having('passed'), having('failed')];
-  return {
-    test,
-    runs: tallies.length,
-    failed: failed.length,
-    limits: having('limit').length,
-    failedSeeds: failed.map(({ seed }) => seed),
-    seconds: passed.map(({ seconds }) => seconds),
-    rpcs: passed.map(({ rpcs }) => rpcs),
-    bytes: passed.map(({ bytes }) => bytes),
-  };
+function sumsOfRun({ test, seed, verdict, seconds, rpcs, bytes }: LabTally): LabTestSums {
+  const none = noRunsOf(test);
+  if (verdict === 'failed') return { ...none, runs: 1, failed: 1, failedSeeds: [seed] };
+  if (verdict === 'limit') return { ...none, runs: 1, limits: 1 };
+  return { ...none, runs: 1, seconds: [seconds], rpcs: [rpcs], bytes: [bytes] };
+}
+
+function noRunsOf(test: string): LabTestSums {
+  return { test, runs: 0, failed: 0, limits: 0, failedSeeds: [], seconds: [], rpcs: [], bytes: [] };
 }
 
 function sum(values: readonly number[]): number {
@@ -210,17 +206,12 @@ export const NO_LAB_RUNS: LabSums = {
 
 /** Adds the sums of two disjoint sets of runs. */
 export function addLabSums(a: LabSums, b: LabSums): LabSums {
-  const tests = new Map(a.tests.map((each) => [each.test, each]));
-  for (const more of b.tests) {
-    const known = tests.get(more.test);
-    tests.set(more.test, known === undefined ? more : addTests(known, more));
-  }
   return {
     repeats: a.repeats + b.repeats,
     events: a.events + b.events,
     seconds: a.seconds + b.seconds,
     digest: addDigests(a.digest, b.digest),
-    tests: [...tests.values()],
+    tests: combine([...a.tests, ...b.tests], ({ test }) => test, addTests),
     code: addReachedCode(a.code, b.code),
     ...addCheckCounts(a, b),
     ...((a.isUncounted === true || b.isUncounted === true) && { isUncounted: true }),

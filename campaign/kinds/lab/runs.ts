@@ -43,6 +43,12 @@ export function labRunAt(spec: LabSpec, number: bigint): LabRunId {
   return { test: tests[Number(number % count)]!, seed: seedAt(spec, number / count) };
 }
 
+/** Compares runs in the order of {@link labRunAt}. */
+export function runOrder(tests: readonly string[]): (a: RunId, b: RunId) => number {
+  return (a, b) =>
+    Number(a.seed - b.seed) || tests.indexOf(a.test ?? '') - tests.indexOf(b.test ?? '');
+}
+
 /** `limit` means that the run was cut short and is inconclusive. */
 export type LabVerdict = 'passed' | 'failed' | 'limit';
 
@@ -136,4 +142,13 @@ export function registeredTest(name: string): LabTest {
   const test = testOfAnyEdition(name);
   if (test === undefined) throw new Error(`no test '${name}'`);
   return test;
+}
+
+/** Adds up the items with equal keys, and keeps them in the order of their first. */
+export function combine<T>(
+  all: readonly T[],
+  keyOf: (each: T) => string,
+  add: (a: T, b: T) => T,
+): T[] {
+  return [...Map.groupBy(all, keyOf).values()].map((group) => group.reduce(add));
 }

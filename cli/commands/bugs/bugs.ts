@@ -1,6 +1,6 @@
 /** `raft-sim bugs`: measures the events, runs and time each strategy needs to find each bug. */
 import { Option, type Command } from 'commander';
-import type { Progress } from '../../../campaign/engine/kind.ts';
+import { type Progress, NO_PROGRESS } from '../../../campaign/engine/kind.ts';
 import { sizeOf } from '../../../campaign/engine/shard.ts';
 import { writeResult } from '../../../campaign/journal/writer.ts';
 import { bugsKind, toTrialsState, runTrials } from '../../../campaign/kinds/bugs/definition.ts';
@@ -60,6 +60,9 @@ Examples
   ${invocation()} bugs --strategy uniform,timed --json bugs.json
   ${invocation()} bugs --oracles both --repeat 20 --series 2`);
 
+/** The best strategy and the baseline. */
+const DEFAULT_STRATEGIES = ['portfolio', 'uniform'];
+
 /** The name that results record as the peer. */
 const PLANTED = { name: 'planted bugs' };
 
@@ -69,7 +72,6 @@ export function addBugsCommand(
   terminal: Terminal,
   finish: (code: ExitCode) => void,
 ): void {
-  const strategies = defaultStrategies();
   program
     .command('bugs')
     .description('measure how soon each strategy finds each planted bug')
@@ -77,7 +79,7 @@ export function addBugsCommand(
     .addOption(
       new Option('--strategy <S,S...>', 'the strategies to compare')
         .argParser(parseStrategies)
-        .default(strategies, strategies.join(',')),
+        .default(DEFAULT_STRATEGIES, DEFAULT_STRATEGIES.join(',')),
     )
     .addOption(
       new Option(
@@ -149,7 +151,7 @@ async function bugs(
   };
   return withProgress(terminal, display, async (watch) => {
     // Show the bar at once, because the first trial may take a while.
-    watch.onProgress({ done: 0, events: 0, simulatedUs: 0, faultsApplied: 0, found: 0 });
+    watch.onProgress(NO_PROGRESS);
     const outcome = await runTrials(request, jobs, watch);
     watch.pause();
     if (results !== null && outcome.isComplete) {
@@ -224,11 +226,4 @@ function parseStrategies(text: string): readonly string[] {
     throw usage('--strategy', word, 'the name of a strategy', hint);
   }
   return [...new Set(words)];
-}
-
-/** The best strategy and the baseline if both are registered; otherwise all strategies. */
-function defaultStrategies(): readonly string[] {
-  const preferred = ['portfolio', 'uniform'];
-  const isThere = preferred.every((name) => strategyNamed(name) !== undefined);
-  return isThere ? preferred : allStrategies().map(({ name }) => name);
 }

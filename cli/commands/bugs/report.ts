@@ -15,7 +15,7 @@ import { thisEngine } from '../../../project/files/recorded-run.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
-import { printCampaignError, printMissing } from '../../output/campaign.ts';
+import { printCampaignError, missingRow, type Circumstances } from '../../output/campaign.ts';
 import { printDisabled } from '../../output/violation.ts';
 import type { ExitCode } from '../../output/exit-codes.ts';
 import { formatDuration, grouped, label, perSecond, plural } from '../../output/format.ts';
@@ -30,20 +30,12 @@ import {
   rounded,
 } from './format.ts';
 import { updatePage } from './page.ts';
+import { printRows } from '../../output/report.ts';
 
 /** Wider tables are split into several, each with some of the strategies. */
 const WIDTH = 80;
 /** Between columns. */
 const GAP = 2;
-
-export interface TrialsSource {
-  /** For example, `2 workers`. */
-  readonly work: string;
-  /** A description of the shards without a result; null if there are none. */
-  readonly missing: string | null;
-  /** See `Merged.earlierRelease`. */
-  readonly earlierRelease?: string | undefined;
-}
 
 /**
  * Prints the report and returns the exit code. The campaign passes if the first strategy found
@@ -53,7 +45,7 @@ export function printBugs(
   terminal: Terminal,
   outcome: TrialsOutcome,
   tables: readonly OracleSummary[],
-  { work, missing, earlierRelease }: TrialsSource,
+  { work, missing, earlierRelease }: Circumstances,
 ): ExitCode {
   const { request, trials, isComplete, error, elapsedMs } = outcome;
   const out = (text: string): void => wrapping(terminal).out(text);
@@ -78,7 +70,7 @@ export function printBugs(
     `${label('Speed')}${formatDuration(elapsedMs)} with ${work}: ${plural(trials.length, 'trial')}, ${speed}`,
   );
   for (const table of tables) printSeconds(terminal, table, tables.length > 1);
-  printMissing(terminal, missing);
+  printRows(terminal, [missingRow(missing)]);
   if (earlierRelease !== undefined)
     out(
       `${label('Release')}raft-sim ${printable(earlierRelease)} ran these trials, with its own checks`,
@@ -234,7 +226,7 @@ function printList(terminal: Terminal, title: string, names: readonly string[]):
   wrapping(terminal).out(`${label(title)}${names.join(', ')}`);
 }
 
-export interface TrialsReportOptions extends TrialsSource {
+export interface TrialsReportOptions extends Circumstances {
   /** The path of the JSON file to write. */
   readonly json?: string | undefined;
   /** Whether to write the tables into the manual. */

@@ -30,6 +30,7 @@ import {
   subjectRows,
   untriggeredRow,
   type Circumstances,
+  shardSuffix,
 } from '../../output/campaign.ts';
 import type { Reporters } from '../../options/reporters.ts';
 import { codeOf, codeRows } from '../../output/code.ts';
@@ -100,7 +101,7 @@ export async function runSeedRange(
 export function concludeLab(
   outcome: LabOutcome,
   reporters: Reporters,
-  end: Circumstances & { readonly earlierRelease?: string | undefined },
+  end: Circumstances,
 ): Promise<ExitCode> {
   const { spec, runs, seconds, failures, repeats, hash } = outcome;
   const terminal = wrapping(reporters.console);
@@ -162,9 +163,8 @@ function headline(outcome: LabOutcome): string {
   const { spec, runs } = outcome;
   const peerFile = nameUnderTest();
   const { tests, shard } = spec;
-  const part = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
   const peer = peerFile === null ? '' : ` with peer ${printable(peerFile)}`;
-  return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${formatSeeds(spec)}${part}: ${plural(runs, 'run')}${describeEnding(outcome)}`;
+  return `Lab${peer}, ${plural(tests.length, 'test')}, seeds ${formatSeeds(spec)}${shardSuffix(shard)}: ${plural(runs, 'run')}${describeEnding(outcome)}`;
 }
 
 /**

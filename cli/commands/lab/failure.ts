@@ -85,12 +85,8 @@ function commandRows(report: LabFailureReport): readonly Row[] {
 
 /** Describes the longest-running stuck handler for each server and method. */
 function describeStuckHandlers(calls: readonly OpenCall[]): readonly string[] {
-  const groups = new Map<string, OpenCall[]>();
-  for (const call of calls) {
-    if (call.forMs < STUCK_MS) continue;
-    const key = `${call.server} ${call.method}`;
-    groups.set(key, [...(groups.get(key) ?? []), call]);
-  }
+  const stuck = calls.filter(({ forMs }) => forMs >= STUCK_MS);
+  const groups = Map.groupBy(stuck, ({ server, method }) => `${server} ${method}`);
   return [...groups.values()].map((group) => {
     const [longest] = group.toSorted((a, b) => b.forMs - a.forMs);
     const others = group.length === 1 ? '' : `; later calls also waiting: ${group.length - 1}`;

@@ -8,7 +8,7 @@ import {
   type ShrinkStatus,
 } from '../../../campaign/failures/rerun.ts';
 import { Abandoned } from '../../../campaign/watchdog/watchdog.ts';
-import { printable, RaftSimError } from '../../../lib/errors.ts';
+import { printable, RaftSimError, resultOr } from '../../../lib/errors.ts';
 import { inlineCode, markdownText } from '../../../lib/node/markdown.ts';
 import { wrapRow } from '../../../lib/wrap.ts';
 import { describePeer } from '../../../project/config/under-test.ts';
@@ -176,13 +176,10 @@ function writeBest(output: string, { decisions, text }: Unexplained): void {
 }
 
 function decisionsIn(path: string): number {
-  try {
+  return resultOr(Infinity, () => {
     if (!isReplaceable(path)) return Infinity;
     return readSchedule(path).file.schedule.decisions?.length ?? Infinity;
-  } catch (error) {
-    if (error instanceof RaftSimError) return Infinity;
-    throw error;
-  }
+  });
 }
 
 function print(

@@ -1,4 +1,5 @@
 /** Turns schema failures into readable errors, and checks the format header of a file. */
+import type { ZodType } from 'zod';
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
 import { formatPath } from './checked-json.ts';
 import type { scheduleFileSchema } from './schema.ts';
@@ -6,6 +7,13 @@ import type { scheduleFileSchema } from './schema.ts';
 type Issue = NonNullable<
   ReturnType<typeof scheduleFileSchema.safeParse>['error']
 >['issues'][number];
+
+/** Returns what `schema` makes of the contents of the file `source`. Throws RaftSimError E_SCHEMA. */
+export function parseWith<T>(schema: ZodType<T>, parsed: unknown, source: string): T {
+  const result = schema.safeParse(parsed, { jitless: true });
+  if (!result.success) throw schemaError(parsed, result.error.issues, source);
+  return result.data;
+}
 
 /**
  * Converts the first issue to an error. An unknown field takes precedence, because a misspelt name

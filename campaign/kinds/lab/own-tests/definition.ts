@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { RaftSimError } from '../../../../lib/errors.ts';
+import { RaftSimError, resultOrError } from '../../../../lib/errors.ts';
 import { originOf } from '../../../../project/config/under-test.ts';
 import { writeArtefact } from '../../../../project/files/artefact.ts';
 import { thisEngine } from '../../../../project/files/recorded-run.ts';
@@ -16,15 +16,10 @@ import { MAX_STRING } from '../../../../sim/schedule/file/checked-json.ts';
 import { int, text } from '../../../../sim/schedule/file/fields.ts';
 import { list, longList } from '../../../../sim/schedule/file/list.ts';
 import type { Outcome } from '../../../engine/campaign.ts';
-import type { LimitNote, RunId } from '../../../engine/kind.ts';
+import type { LimitNote } from '../../../engine/kind.ts';
 import { addDigests, NO_RUN_DIGEST, type RunDigest } from '../../../engine/run-digest.ts';
 import { hasSeed } from '../../../engine/seed-set.ts';
-import {
-  bySeed,
-  mergedOutcome,
-  triageAll,
-  type CampaignKind,
-} from '../../../journal/campaign-kind.ts';
+import { mergedOutcome, triageAll, type CampaignKind } from '../../../journal/campaign-kind.ts';
 import {
   amount,
   checkSeedSet,
@@ -37,7 +32,7 @@ import {
   type FieldsOf,
 } from '../../../journal/fields.ts';
 import { MAX_FAILURES } from '../../fuzz/definition.ts';
-import { labRunCount, type LabRunId, type LabSpec } from '../runs.ts';
+import { labRunCount, type LabRunId, type LabSpec, runOrder, combine } from '../runs.ts';
 
 /** What files and reports call the peer. The directory's name may differ between machines. */
 export const OWN_TESTS = { name: 'go test' };
@@ -212,9 +207,7 @@ export function addStates(
   a: OwnTestsState,
   b: OwnTestsState,
 ): OwnTestsState {
-  // All tests run with one seed before any runs with the next.
-  const order = (x: RunId, y: RunId): number =>
-    bySeed(x, y) || tests.indexOf(x.test ?? '') - tests.indexOf(y.test ?? '');
+  const order = runOrder(tests);
   return {
     tests: combine([...a.tests, ...b.tests], ({ test }) => test, addTotals),
     found: combine([...a.found, ...b.found], ({ signature }) => signature, addGroups).sort(order),
@@ -225,15 +218,6 @@ export function addStates(
     digest: addDigests(a.digest, b.digest),
     elapsedMs: a.elapsedMs + b.elapsedMs,
   };
-}
-
-function combine<T>(all: readonly T[], keyOf: (each: T) => string, add: (a: T, b: T) => T): T[] {
-  const sums = new Map<string, T>();
-  for (const each of all) {
-    const before = sums.get(keyOf(each));
-    sums.set(keyOf(each), before === undefined ? each : add(before, each));
-  }
-  return [...sums.values()];
 }
 
 function addTotals(a: TestTotals, b: TestTotals): TestTotals {
@@ -290,10 +274,5 @@ export function saveFailure(
     seed: String(group.seed),
     expect: { kind, site, message, hash },
   });
-  try {
-    return { ...group, file: writeArtefact(directory, name, contents) };
-  } catch (error) {
-    if (!(error instanceof RaftSimError)) throw error;
-    return { ...group, file: error };
-  }
+  return { ...group, file: resultOrError(() => writeArtefact(directory, name, contents)) };
 }

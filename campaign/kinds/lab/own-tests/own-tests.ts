@@ -2,7 +2,6 @@
  * A campaign of a directory's own Go tests. A job is one run, and each run is a process, so the
  * main thread starts them itself and needs no worker threads.
  */
-import { createHash } from 'node:crypto';
 import type { TestFailure, TestRun } from '../../../../lab/native/index.ts';
 import { runCampaign, type CampaignHost, type EngineState } from '../../../engine/campaign.ts';
 import type { DivergentRun, Plan } from '../../../engine/kind.ts';
@@ -22,6 +21,7 @@ import {
   type OwnTestsState,
   type TestFailureReport,
 } from './definition.ts';
+import { shortDigest } from '../../../../lib/node/digest.ts';
 
 /** Executes one run. `signal` kills its process. */
 export type TestRunner = (id: LabRunId, signal: AbortSignal) => Promise<TestRun>;
@@ -225,10 +225,9 @@ function summarise(
   { kind, site, message, details }: TestFailure,
 ): Pick<FailureGroup, 'signature' | keyof TestFailure> {
   const place = site === '' ? message.replaceAll(/"[^"]*"|[0-9]+/g, '#') : site;
-  const signature = createHash('sha256').update(`${test} ${kind} ${place}`).digest('hex');
   const rest = details.length - MAX_DETAILS;
   return {
-    signature: signature.slice(0, 16),
+    signature: shortDigest(`${test} ${kind} ${place}`),
     kind,
     site: clip(site),
     message: clip(message),

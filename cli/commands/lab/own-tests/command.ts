@@ -2,7 +2,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { catchUserError } from '../../../../campaign/engine/errors.ts';
-import type { Progress } from '../../../../campaign/engine/kind.ts';
+import { type Progress, NO_PROGRESS } from '../../../../campaign/engine/kind.ts';
 import { formatSeeds } from '../../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../../campaign/engine/seeds.ts';
 import type { JournalFile } from '../../../../campaign/journal/campaign-kind.ts';
@@ -244,8 +244,6 @@ function requireSameOptions(
     throw usage(option, found!, `"${expected}", as in ${path}, or nothing`, hint);
   }
 }
-
-const NO_PROGRESS: Progress = { done: 0, events: 0, simulatedUs: 0, faultsApplied: 0, found: 0 };
 
 function conduct(
   terminal: Terminal,

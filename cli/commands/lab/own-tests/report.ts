@@ -29,6 +29,8 @@ import {
   problemRows,
   speedRow,
   type Circumstances,
+  type OwnField,
+  shardSuffix,
 } from '../../../output/campaign.ts';
 import { commandLine } from '../../../output/command-lines.ts';
 import type { ExitCode } from '../../../output/exit-codes.ts';
@@ -159,7 +161,7 @@ export function printExplanation(
 export function concludeOwnTests(
   outcome: OwnTestsOutcome,
   reporters: Reporters,
-  end: Circumstances & { readonly earlierRelease?: string | undefined },
+  end: Circumstances,
   journal: string | null = null,
   unstalled: readonly string[] = [],
 ): Promise<ExitCode> {
@@ -263,9 +265,8 @@ function headline(outcome: OwnTestsOutcome, end: Circumstances): string {
   const { tests, shard, firstSeed, lastSeed } = request;
   const { first, last } = seedsRun(outcome, end) ?? { first: firstSeed, last: lastSeed };
   const seeds = first === last ? `seed ${first}` : `seeds ${formatSeeds(request, { first, last })}`;
-  const part = shard === undefined ? '' : ` (shard ${shard.index} of ${shard.count})`;
   const runs = plural(sumOfTests(state).all, 'run');
-  return `Own tests of ${nameUnderTest()}, ${plural(tests.length, 'test')}, ${seeds}${part}: ${runs}${ENDINGS[endedBy]}`;
+  return `Own tests of ${nameUnderTest()}, ${plural(tests.length, 'test')}, ${seeds}${shardSuffix(shard)}: ${runs}${ENDINGS[endedBy]}`;
 }
 
 const MAX_NAME_WIDTH = 46;
@@ -315,19 +316,7 @@ function describeTotals(totals: TestTotals): string {
 function ownFields(
   outcome: OwnTestsOutcome,
   end: Circumstances,
-): Pick<
-  CampaignReport,
-  | 'scenario'
-  | 'seeds'
-  | 'hash'
-  | 'counts'
-  | 'checks'
-  | 'unwatched'
-  | 'catalogue'
-  | 'excused'
-  | 'failures'
-  | 'gaps'
-> {
+): Pick<CampaignReport, Exclude<OwnField, 'title'> | 'catalogue' | 'excused'> {
   const { state, failures } = outcome;
   const { all, failed, skipped, unfinished } = sumOfTests(state);
   const seeds = seedsRun(outcome, end);
