@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { thisEngine } from '../project/files/recorded-run.ts';
+import { thisEngine } from '../project/files/this-engine.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { printScheduleFile, type ScheduleFile } from '../sim/schedule/file/schedule-file.ts';
 import { run, runIn } from '../test/command-line.ts';

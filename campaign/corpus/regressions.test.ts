@@ -48,7 +48,7 @@ describe('a corpus', () => {
     expect(readRegressions(directory).map(({ name }) => name)).toEqual(['a', 'b']);
   });
 
-  test('may be missing, unless it was requested', () => {
+  test('cannot be read if it is missing or a file', () => {
     const none = join(directory, 'none');
     expect(errorOf(() => readRegressions(none)).code).toBe('E_FILE');
     writeFileSync(none, '');

@@ -10,7 +10,8 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { ScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { AT_ONCE, deliver, timeout } from '../../sim/scheduler/decisions/testing.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { expectationOf, recordRun, thisEngine } from '../../project/files/recorded-run.ts';
+import { expectationOf, recordRun } from '../../project/files/recorded-run.ts';
+import { thisEngine } from '../../project/files/this-engine.ts';
 import { compare, replay, requireApplicable } from './replay.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 

@@ -21,12 +21,8 @@ import {
 import { errorOf } from '../../test/error-of.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
-import {
-  expectationOf,
-  firstDifference,
-  recordRun,
-  thisEngine,
-} from '../../project/files/recorded-run.ts';
+import { expectationOf, firstDifference, recordRun } from '../../project/files/recorded-run.ts';
+import { thisEngine } from '../../project/files/this-engine.ts';
 import { compare, replay } from './replay.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';

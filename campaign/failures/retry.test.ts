@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/peer.ts';
 import { readSchedule } from '../../project/files/read-schedule.ts';
-import { thisEngine } from '../../project/files/recorded-run.ts';
+import { thisEngine } from '../../project/files/this-engine.ts';
 import { raft } from '../../raft/index.ts';
 import { decided, deliver, timeout } from '../../record/counterexample/testing.ts';
 import { attachStatus, createStatus, readStatus } from '../watchdog/status.ts';

@@ -3,9 +3,10 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { requireWritable, requireWritableDirectory, STDOUT } from '../../project/files/artefact.ts';
 import { usage, usageError } from './parse.ts';
+import { isDirectory } from '../../lib/node/file-kind.ts';
 
 const fileParsers = new WeakSet<object>();
 
@@ -30,11 +31,7 @@ export function writesFileToStdout(command: Command): boolean {
     .filter((option) => fileParsers.has(Reflect.get(option, 'parseArg') as object))
     .map(({ long }) => long!);
   if (second === undefined) return first !== undefined;
-  throw usageError(`${first} and ${second} cannot both write to stdout`, {
-    source: second,
-    found: STDOUT,
-    expected: 'the name of a file',
-  });
+  throw usageError(`${first} and ${second} cannot both write to stdout`);
 }
 
 /**
@@ -43,12 +40,19 @@ export function writesFileToStdout(command: Command): boolean {
  */
 export function outputDirectory(option: string): (path: string) => string {
   return (path) => {
-    const isFile = existsSync(path) && !statSync(path).isDirectory();
+    const isFile = existsSync(path) && !isDirectory(path);
     if (path === '' || path === STDOUT || isFile)
       throw usage(option, path, 'the name of a directory');
     requireWritableDirectory(path, option);
     return path;
   };
+}
+
+/** `--failures` for the commands that write schedule files. */
+export function failuresOption(): Option {
+  return new Option('--failures <directory>', 'directory for the schedule files of failures')
+    .argParser(outputDirectory('--failures'))
+    .default('failures');
 }
 
 /** Throws RaftSimError E_USAGE if writing `path` would overwrite one of `taken`, even by a link. */
@@ -69,6 +73,6 @@ function isSameFile(a: string, b: string): boolean {
 
 /** Throws RaftSimError E_USAGE if `path` is empty or a directory. */
 function checkFileName(option: string, path: string): void {
-  const isDirectory = /[/\\]$/.test(path) || (existsSync(path) && statSync(path).isDirectory());
-  if (path === '' || isDirectory) throw usage(option, path, 'the name of a file');
+  if (path === '' || /[/\\]$/.test(path) || isDirectory(path))
+    throw usage(option, path, 'the name of a file');
 }

@@ -54,11 +54,7 @@ function parseRule(option: string, text: string): string {
 export function toRuleChoice({ endToEnd, without = [], with: asked = [] }: RuleFlags): RuleChoice {
   const both = asked.find((name) => without.includes(name));
   if (both !== undefined) {
-    throw usageError(`--with and --without both name '${both}'`, {
-      source: '--with',
-      found: both,
-      expected: 'a check that --without does not name',
-    });
+    throw usageError(`--with and --without both name '${both}'`);
   }
   return {
     ...(endToEnd === true ? { checks: 'end-to-end' } : {}),

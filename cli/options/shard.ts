@@ -57,7 +57,6 @@ export function resultsDirectory({ shard, results }: ShardFlags, failures?: stri
   if (directory === null || failures === undefined) return directory;
   throw usageError(
     `--failures cannot be used with --results or --shard: failures are written to ${directory}`,
-    { source: '--failures', found: failures, expected: 'nothing with --results' },
   );
 }
 
@@ -131,21 +130,12 @@ function shardFromEnvironment(environment: Environment, shards: string | undefin
   const scheduler = SCHEDULERS.find(({ index }) => (environment[index] ?? '') !== '');
   if (scheduler === undefined) {
     const names = SCHEDULERS.map(({ index }) => index).join(', ');
-    const expected = `one of these variables to be set: ${names}`;
-    throw usageError(`--shard auto needs ${expected}`, {
-      source: '--shard',
-      found: 'auto',
-      expected,
-    });
+    throw usageError(`--shard auto needs one of these variables to be set: ${names}`);
   }
   const { index, first, count } = scheduler;
   const total = shards === undefined ? readNumber(environment, count) : Number(shards);
   if (total === undefined) {
-    throw usageError(`${index} gives the shard but not the number of shards; use --shard auto/N`, {
-      source: '--shard',
-      found: 'auto',
-      expected: 'auto/N',
-    });
+    throw usageError(`${index} gives the shard but not the number of shards; use --shard auto/N`);
   }
   const id = readNumber(environment, index)!;
   const rank = first === 'array' ? rankInArray(environment, id, total) : id - first;
@@ -170,12 +160,10 @@ function rankInArray(environment: Environment, id: number, shards: number): numb
   const problem = isRegular
     ? `the array has ${plural(tasks, 'task')} for ${plural(shards, 'shard')}`
     : 'the tasks of the array are not evenly spaced';
-  throw usageError(`--shard auto cannot tell the shard of Slurm task ${id}: ${problem}`, {
-    source: '--shard',
-    found: 'auto',
-    expected: 'an array with one task for each shard',
-    hint: `Name the shard: --shard $SLURM_ARRAY_TASK_ID/N if the tasks of all N shards count from 1, or $((SLURM_ARRAY_TASK_ID + 1))/N if from 0.`,
-  });
+  throw usageError(
+    `--shard auto cannot tell the shard of Slurm task ${id}: ${problem}`,
+    `Name the shard: --shard $SLURM_ARRAY_TASK_ID/N if the tasks of all N shards count from 1, or $((SLURM_ARRAY_TASK_ID + 1))/N if from 0.`,
+  );
 }
 
 /** Undefined if the variable is unset or empty. Throws RaftSimError E_USAGE if it is no number. */

@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import { findContinuation, type Continuation } from '../../campaign/history/continuation.ts';
 import { readHistory } from '../../campaign/history/history.ts';
 import { findUnfixed, type Unfixed } from '../../campaign/history/unfixed.ts';
-import { formatSeeds } from '../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../campaign/engine/seeds.ts';
 import { describeInputGap } from '../../campaign/journal/compatibility.ts';
 import type { FuzzSpec } from '../../campaign/kinds/fuzz/runs.ts';
@@ -36,22 +35,14 @@ export interface SinceRequest {
  */
 export function continueSince(directory: string, { scenario, spec, results }: SinceRequest): Since {
   if (spec.lastSeed !== MAX_SEED) {
-    const found = formatSeeds(spec);
-    const expected = `no last seed, such as ${spec.firstSeed}.., with --since`;
-    throw usageError(`--since needs an open range of seeds, such as --seeds ${spec.firstSeed}..`, {
-      source: '--seeds',
-      found,
-      expected,
-    });
+    throw usageError(`--since needs an open range of seeds, such as --seeds ${spec.firstSeed}..`);
   }
   const isKeptThere = results !== null && resolve(results) === resolve(directory);
   if (isKeptThere && spec.shard !== undefined) {
-    throw usageError('with --shard, --results and --since must be different directories', {
-      source: '--results',
-      found: results,
-      expected: 'a directory other than that of --since',
-      hint: 'Copy the results there when all shards are done.',
-    });
+    throw usageError(
+      'with --shard, --results and --since must be different directories',
+      'Copy the results there when all shards are done.',
+    );
   }
   const history = readHistory(directory);
   const continuation = findContinuation(scenario, spec, history);

@@ -1,17 +1,13 @@
 /** Builds the command lines that reports and pages suggest. */
 import { setupOptions } from '../../project/config/under-test.ts';
 import type { RunData } from '../../explorer/data/run-data.ts';
-import { invocation, shellQuote } from './format.ts';
+import { invocation } from './format.ts';
 
 /**
  * A command line for this program, with the `--config` and `--peer` that this process was given.
  */
 export function commandLine(words: string): string {
   return `${invocation()} ${words}${setupOptions()}`;
-}
-
-export function fileTarget(path: string): string {
-  return shellQuote(path);
 }
 
 /**

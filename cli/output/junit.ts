@@ -7,10 +7,10 @@ import type { CampaignReport, ReportedFailure } from '../../project/config/repor
 import { describeSkipped } from '../../record/format/checks.ts';
 import { shorten } from './format.ts';
 import type * as XmlBuilder from 'xmlbuilder2';
-import { lazyRequire } from './lazy-require.ts';
+import { loadOnDemand } from '../../lib/node/on-demand.ts';
 import { describeOrigin } from './origin.ts';
 
-const xmlBuilder = lazyRequire<typeof XmlBuilder>('xmlbuilder2');
+const xmlBuilder = (): typeof XmlBuilder => loadOnDemand('xmlbuilder2') as typeof XmlBuilder;
 
 interface Case {
   readonly name: string;

@@ -45,12 +45,8 @@ function recordOf({ file, blocks, lines }: MeasuredFile): string[] {
 
 /** As in Istanbul's reports, loops and `catch` are no branches. An implicit arm comes last. */
 function armsByDecision(blocks: readonly MeasuredBlock[]): MeasuredBlock[][] {
-  const groups = new Map<number, MeasuredBlock[]>();
-  for (const block of blocks) {
-    const id = block.decision?.id;
-    if (id !== undefined) groups.set(id, [...(groups.get(id) ?? []), block]);
-  }
-  return [...groups.values()];
+  const arms = blocks.filter(({ decision }) => decision !== undefined);
+  return [...Map.groupBy(arms, ({ decision }) => decision!.id).values()];
 }
 
 /** How many were found and how many were hit. */

@@ -3,9 +3,9 @@ import type { SingleBar } from 'cli-progress';
 import { formatDuration } from './format.ts';
 import type { Terminal } from './terminal.ts';
 import type * as CliProgress from 'cli-progress';
-import { lazyRequire } from './lazy-require.ts';
+import { loadOnDemand } from '../../lib/node/on-demand.ts';
 
-const cliProgress = lazyRequire<typeof CliProgress>('cli-progress');
+const cliProgress = (): typeof CliProgress => loadOnDemand('cli-progress') as typeof CliProgress;
 
 const LINE_EVERY_MS = 5_000;
 

@@ -1,11 +1,12 @@
 /** Finds the places that `fuzz --watch` observes, without loading any of the user's code. */
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type { TsConfigJson } from 'get-tsconfig';
 import { parse } from 'jsonc-parser';
 import { findUpwards } from '../../lib/node/find-upwards.ts';
 import { findOptionValue } from '../options/find-option.ts';
+import { isDirectory } from '../../lib/node/file-kind.ts';
 
 /** Whether `path` is `directory` or lies below it. Both are absolute. */
 export function isWithin(directory: string, path: string): boolean {
@@ -25,10 +26,6 @@ export function projectRoots(args: readonly string[]): readonly string[] {
       ...packages.flatMap((root) => linkedPackages(join(root, 'node_modules'))),
     ]),
   ];
-}
-
-function isDirectory(path: string): boolean {
-  return existsSync(path) && statSync(path).isDirectory();
 }
 
 /** The nearest directory with a manifest of npm or Go, or else `folder` itself. */

@@ -1,5 +1,5 @@
 /** Builds the script of a page's worker from the engine, the user's code and the run's schedule. */
-import { thisEngine } from '../../project/files/recorded-run.ts';
+import { thisEngine } from '../../project/files/this-engine.ts';
 import { originOf, loadedUnderTest } from '../../project/config/under-test.ts';
 import type { PeerMessage } from '../../contract/peer.ts';
 import { loadedGuests, standIns } from '../../host/realm/loaded-guests.ts';

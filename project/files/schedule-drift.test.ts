@@ -14,7 +14,7 @@ import { run } from '../../test/command-line.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { readSchedule } from './read-schedule.ts';
-import { thisEngine } from './recorded-run.ts';
+import { thisEngine } from './this-engine.ts';
 import { doubtsAbout } from '../../campaign/failures/doubts.ts';
 
 const { file: stored } = readSchedule('scenarios/regressions/two-votes-in-a-term.json');

@@ -19,7 +19,7 @@ import { describeReason } from '../../record/format/notes.ts';
 import { runSchedule } from '../../sim/run.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { readSchedule } from './read-schedule.ts';
-import { thisEngine } from './recorded-run.ts';
+import { thisEngine } from './this-engine.ts';
 import { applyDoubts, doubtsAbout } from '../../campaign/failures/doubts.ts';
 import { hideWarnings } from '../../test/expected-warnings.ts';
 

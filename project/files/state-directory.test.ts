@@ -1,5 +1,5 @@
 import { expect, jest, test } from '@jest/globals';
-import { recordsFolder } from './state-directory.ts';
+import { nameFor, recordsFolder } from './state-directory.ts';
 
 test.each([
   [{ HOME: '/home/ann' }, '/home/ann/.local/state'],
@@ -7,6 +7,9 @@ test.each([
   [{ HOME: '/home/ann', XDG_CACHE_HOME: '/cache', LOCALAPPDATA: '/c' }, '/home/ann/.local/state'],
 ])('with %j, the records of campaigns are where released versions have put them', (env, state) => {
   jest.replaceProperty(process, 'env', env);
-  jest.spyOn(process, 'cwd').mockReturnValue('/work/raft');
-  expect(recordsFolder()).toBe(`${state}/raft-sim/campaigns/55b9ebb33259c63f`);
+  expect(recordsFolder()).toBe(`${state}/raft-sim/campaigns/${nameFor(process.cwd())}`);
+});
+
+test('a directory keeps the name that released versions have given it', () => {
+  expect(nameFor('/work/raft')).toBe('55b9ebb33259c63f');
 });

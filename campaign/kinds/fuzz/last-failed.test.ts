@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { thisEngine } from '../../../project/files/recorded-run.ts';
+import { thisEngine } from '../../../project/files/this-engine.ts';
 import { createRaftPeer, raft } from '../../../raft/index.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';

@@ -6,7 +6,7 @@ import { int, oneOf, bool } from '../../../sim/schedule/file/fields.ts';
 import { list, longList } from '../../../sim/schedule/file/list.ts';
 import type { LimitNote } from '../../engine/kind.ts';
 import { hasSeed } from '../../engine/seed-set.ts';
-import { otherPeerError } from '../../../project/files/read-schedule.ts';
+import { otherPeerError } from '../../../project/files/recorded-peer.ts';
 import { toLabFailureNote, type LabFailureNote, type LabFailureReport } from './failure.ts';
 import { addLabSums, labTotalsOf, NO_LAB_RUNS, type LabOutcome, type LabSums } from './lab.ts';
 import { labRunCount, type LabSpec, runOrder } from './runs.ts';

@@ -12,7 +12,8 @@ import { subjectUnderTest, type LabSubject } from '../../../project/lab/subject.
 import { originOf } from '../../../project/config/under-test.ts';
 import { writeArtefact } from '../../../project/files/artefact.ts';
 import { printLabRunFile } from '../../../project/lab/lab-run-file.ts';
-import { fileOfRun, recordRun, thisEngine } from '../../../project/files/recorded-run.ts';
+import { fileOfRun, recordRun } from '../../../project/files/recorded-run.ts';
+import { thisEngine } from '../../../project/files/this-engine.ts';
 import { symptomOf } from '../../../sim/check/signature.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
 import { runSchedule } from '../../../sim/run.ts';

@@ -10,6 +10,7 @@ import { toSeed } from '../../engine/seeds.ts';
 import { jobsOfShard, sizeOf, type Range, type Shard } from '../../engine/shard.ts';
 import { subjectUnderTest, type LabSubject } from '../../../project/lab/subject.ts';
 import type { CheckCounts } from '../../../sim/check/invariants/catalogue.ts';
+import { groupsOf } from '../../../lib/arrays.ts';
 
 /** Determines the runs of a campaign. Plain data, sent to the workers. */
 export interface LabSpec extends SeedSet {
@@ -150,5 +151,5 @@ export function combine<T>(
   keyOf: (each: T) => string,
   add: (a: T, b: T) => T,
 ): T[] {
-  return [...Map.groupBy(all, keyOf).values()].map((group) => group.reduce(add));
+  return groupsOf(all, keyOf).map((group) => group.reduce(add));
 }

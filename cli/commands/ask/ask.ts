@@ -37,6 +37,7 @@ import { grouped, plural, recentRate } from '../../output/format.ts';
 import { LINE, printRows, verdictRows, type Row } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 /** Its runs are timed, which `within` needs. */
 const DEFAULT_SCENARIO = 'chaos';
@@ -57,12 +58,7 @@ interface AskFlags extends RuleFlags {
   readonly jobs: number;
 }
 
-/** Adds the command to `program`. */
-export function addAskCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addAskCommand: AddCommand = (program, terminal, finish) => {
   program
     .command('ask')
     .argument('<query>', 'the events to look for, in order')
@@ -78,7 +74,7 @@ export function addAskCommand(
     .action(async (query: string, flags: AskFlags, command: Command) => {
       finish(await ask(terminal, query, { ...flags, ...resolvePopulation(command, flags) }));
     });
-}
+};
 
 function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCode> {
   const { scenario, peers, jobs } = flags;

@@ -1,5 +1,4 @@
 /** `raft-sim bisect`: reports to `git bisect run` whether a commit has a schedule file's bug. */
-import type { Command } from 'commander';
 import { replay } from '../../../campaign/failures/replay.ts';
 import { decide, evidenceOfRun } from '../../../campaign/verdict.ts';
 import type { Peer } from '../../../contract/peer.ts';
@@ -11,14 +10,15 @@ import type { RunResult } from '../../../sim/run.ts';
 import type { ScheduleFile } from '../../../sim/schedule/file/schedule-file.ts';
 import { fillHelp } from '../../output/help.ts';
 import { usageError } from '../../options/parse.ts';
-import { commandLine, fileTarget } from '../../output/command-lines.ts';
+import { commandLine } from '../../output/command-lines.ts';
+import { shellQuote, invocation } from '../../output/format.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
-import { invocation } from '../../output/format.ts';
 import { printError } from '../../output/errors.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { isRecordedCheck } from '../../../sim/check/external-checks.ts';
 import { BISECT } from './exit-code.ts';
 import { doubtsAbout } from '../../../campaign/failures/doubts.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const HELP = fillHelp(`
 Shrink the failure first: a short list of decisions means the same on most versions of a peer. Keep the file untracked, so
@@ -41,19 +41,14 @@ const SEEDS_AFTER_DRIFT = 100;
 
 const CODES = { good: ExitCode.Pass, bad: ExitCode.Violation, skip: ExitCode.Skip } as const;
 
-/** Adds the command to `program`. */
-export function addBisectCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addBisectCommand: AddCommand = (program, terminal, finish) => {
   program
     .command(BISECT)
     .argument('<file>', 'a failing schedule that shrink has written')
     .description('tell git bisect run whether this commit has the bug')
     .addHelpText('after', HELP)
     .action((path: string) => finish(bisect(terminal, path)));
-}
+};
 
 function bisect(terminal: Terminal, path: string): ExitCode {
   try {
@@ -81,21 +76,12 @@ function bisect(terminal: Terminal, path: string): ExitCode {
 function requireViolation(path: string): void {
   const { expect, schedule } = readForAnyPeer(path).file;
   if (expect?.property == null) {
-    throw usageError(`${path} records no violation`, {
-      source: BISECT,
-      found: path,
-      expected: 'a file that records a violation',
-    });
+    throw usageError(`${path} records no violation`);
   }
   if (schedule.decisions !== undefined) return;
   const message = `${path} is a timed schedule, but bisect needs a schedule of decisions`;
-  const hint = `Other code turns a timed schedule into another run, which may pass by luck. Shrink it first: ${commandLine(`shrink ${fileTarget(path)}`)}`;
-  throw usageError(message, {
-    source: BISECT,
-    found: path,
-    expected: 'a schedule of decisions',
-    hint,
-  });
+  const hint = `Other code turns a timed schedule into another run, which may pass by luck. Shrink it first: ${commandLine(`shrink ${shellQuote(path)}`)}`;
+  throw usageError(message, hint);
 }
 
 export interface BisectVerdict {

@@ -1,5 +1,4 @@
 /** `raft-sim blame`: finds the event that made a failure likely. */
-import type { Command } from 'commander';
 import { wilson } from '../../../campaign/kinds/bugs/statistics.ts';
 import { jsonText, printable } from '../../../lib/errors.ts';
 import { COLUMNS, wrapRow } from '../../../lib/wrap.ts';
@@ -17,8 +16,8 @@ import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { commandLine } from '../../output/command-lines.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { label, plural } from '../../output/format.ts';
-import type { Terminal } from '../../output/terminal.ts';
 import { findingLines } from '../../../record/counterexample/report.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const HELP = fillHelp(`
 Starts random walks from points along the run. The share of walks that violate the same invariant estimates how likely the
@@ -36,12 +35,7 @@ interface BlameFlags extends TargetFlags, BlameOptions {
   readonly output?: string;
 }
 
-/** Adds the command to `program`. */
-export function addBlameCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addBlameCommand: AddCommand = (program, terminal, finish) => {
   withTarget(program.command('blame'))
     .description('find the event that made a failure likely')
     .option('--positions <N>', 'points along the run (default 40)', (text) =>
@@ -80,7 +74,7 @@ export function addBlameCommand(
       }
       finish(ExitCode.Pass);
     });
-}
+};
 
 const BAR_WIDTH = 30;
 

@@ -1,5 +1,5 @@
 /** `raft-sim bugs`: measures the events, runs and time each strategy needs to find each bug. */
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 import { type Progress, NO_PROGRESS } from '../../../campaign/engine/kind.ts';
 import { sizeOf } from '../../../campaign/engine/shard.ts';
 import { writeResult } from '../../../campaign/journal/writer.ts';
@@ -38,6 +38,7 @@ import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
 import { checkPage } from './page.ts';
 import { reportTrials } from './report.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const BUGS_HELP = fillHelp(`
 A trial is a sequence of runs with one strategy. It ends when a run fails a check, or when the runs together exceed the cap
@@ -66,12 +67,7 @@ const DEFAULT_STRATEGIES = ['portfolio', 'uniform'];
 /** The name that results record as the peer. */
 const PLANTED = { name: 'planted bugs' };
 
-/** Adds the command to `program`. */
-export function addBugsCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addBugsCommand: AddCommand = (program, terminal, finish) => {
   program
     .command('bugs')
     .description('measure how soon each strategy finds each planted bug')
@@ -123,7 +119,7 @@ export function addBugsCommand(
     .action(async (names: readonly string[], flags: BugsFlags) =>
       finish(await bugs(terminal, names, flags)),
     );
-}
+};
 
 async function bugs(
   terminal: Terminal,

@@ -11,7 +11,7 @@ import {
 import { registeredBug, type TrialRequest } from '../../../campaign/kinds/bugs/trial.ts';
 import { printable } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
-import { thisEngine } from '../../../project/files/recorded-run.ts';
+import { thisEngine } from '../../../project/files/this-engine.ts';
 import { rulesFor } from '../../../sim/check/invariants/rules.ts';
 import type { DisabledCheck } from '../../../sim/check/disabled.ts';
 import { completePeer } from '../../../sim/peer/complete-peer.ts';
@@ -31,6 +31,7 @@ import {
 } from './format.ts';
 import { updatePage } from './page.ts';
 import { printRows } from '../../output/report.ts';
+import { withoutBigints } from '../../../campaign/journal/file.ts';
 
 /** Wider tables are split into several, each with some of the strategies. */
 const WIDTH = 80;
@@ -261,17 +262,13 @@ function jsonOf(
   tables: readonly OracleSummary[],
   version = thisEngine().version,
 ): string {
-  const text = JSON.stringify(
-    {
-      engine: { ...thisEngine(), version },
-      request,
-      unwatched: disabledInTrials(request),
-      isComplete,
-      tables,
-      hunts: trials,
-    },
-    (_, value: unknown) => (typeof value === 'bigint' ? value.toString() : value),
-    2,
-  );
-  return `${text}\n`;
+  const data = withoutBigints({
+    engine: { ...thisEngine(), version },
+    request,
+    unwatched: disabledInTrials(request),
+    isComplete,
+    tables,
+    hunts: trials,
+  });
+  return `${JSON.stringify(data, null, 2)}\n`;
 }

@@ -1,5 +1,4 @@
 /** `raft-sim check-history`: checks client histories from any system for linearizability. */
-import type { Command } from 'commander';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { printable, RaftSimError } from '../../../lib/errors.ts';
 import { LIMITS } from '../../../linearizability/check.ts';
@@ -17,6 +16,7 @@ import { analyse } from './analysis.ts';
 import { loadHistory, searchBytes, STDIN } from './input.ts';
 import { printAnalysis } from './report.ts';
 import { historyPage } from './page.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const HELP = fillHelp(`
 A history may come from any system, not only from Raft. It is checked against one register per key. It is linearizable if each
@@ -53,12 +53,7 @@ interface CheckFlags {
   readonly html?: string;
 }
 
-/** Adds the command to `program`. */
-export function addCheckHistoryCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addCheckHistoryCommand: AddCommand = (program, terminal, finish) => {
   program
     .command('check-history')
     .description('check that a client history is linearizable')
@@ -85,7 +80,7 @@ export function addCheckHistoryCommand(
     .action(async (paths: readonly string[], flags: CheckFlags) => {
       finish(await checkHistories(terminal, paths, flags));
     });
-}
+};
 
 function parseInitial(text: string): CheckFlags['initial'] {
   try {

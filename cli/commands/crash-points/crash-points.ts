@@ -1,7 +1,7 @@
 /** `raft-sim crash-points`: crashes the servers of one run at every point where it can matter. */
 import type { Command } from 'commander';
 import { jobsOption, parseInteger } from '../../options/parse.ts';
-import { outputDirectory } from '../../options/output.ts';
+import { failuresOption } from '../../options/output.ts';
 import type { Progress } from '../../../campaign/engine/kind.ts';
 import {
   crashPointsKind,
@@ -38,6 +38,7 @@ import { readWithRules, resolveSchedule } from '../../options/target-schedule.ts
 import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
 import { fillHelp } from '../../output/help.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const CRASH_POINTS_HELP = fillHelp(`
 Converts the run to decisions, up to the moment when its faults stop, and finds each point where a crash can make a
@@ -70,12 +71,7 @@ interface CrashPointsFlags extends RuleFlags, ShardFlags {
   readonly maxFailures: number;
 }
 
-/** Adds the command to `program`. */
-export function addCrashPointsCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addCrashPointsCommand: AddCommand = (program, terminal, finish) => {
   program
     .command('crash-points')
     .description('crash each server of a run before, during and after each of its writes')
@@ -90,12 +86,7 @@ export function addCrashPointsCommand(
       DEFAULT_LIMIT,
     )
     .addOption(jobsOption())
-    .option(
-      '--failures <directory>',
-      'directory for the schedule files of failures',
-      outputDirectory('--failures'),
-      'failures',
-    )
+    .addOption(failuresOption())
     .option(
       '--max-failures <N>',
       'stop after this many distinct failures',
@@ -127,7 +118,7 @@ export function addCrashPointsCommand(
         ),
       );
     });
-}
+};
 
 /** The request in the form that results store. */
 function crashRequestOf(target: string, flags: CrashPointsFlags): StoredCrashRequest {

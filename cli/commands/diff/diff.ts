@@ -1,5 +1,4 @@
 /** `raft-sim diff`: finds the first difference between two runs, or two versions of a peer. */
-import type { Command } from 'commander';
 import { printable } from '../../../lib/errors.ts';
 import { transpileExport } from '../../../project/config/load-peer.ts';
 import { loadComparisonPeer } from '../../../project/config/under-test.ts';
@@ -15,6 +14,7 @@ import { ExitCode } from '../../output/exit-codes.ts';
 import { grouped, label, plural } from '../../output/format.ts';
 import { printRows } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const HELP = fillHelp(`
 Name a second run, or another peer for the same run. Events are matched by what caused them, so neither time nor the order of
@@ -28,12 +28,7 @@ interface DiffFlags extends TargetFlags {
   readonly against?: string;
 }
 
-/** Adds the command to `program`. */
-export function addDiffCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addDiffCommand: AddCommand = (program, terminal, finish) => {
   withTarget(program.command('diff'))
     .argument('[other]', 'the seed or file to compare it with')
     .description('find the first difference between two runs, or two peers')
@@ -47,7 +42,7 @@ export function addDiffCommand(
       for (const line of diffLines([a, b], names, alignment)) terminal.out(printable(line));
       finish(alignment.first < 0 ? ExitCode.Pass : ExitCode.Divergence);
     });
-}
+};
 
 async function openBoth(
   terminal: Terminal,
@@ -57,12 +52,7 @@ async function openBoth(
 ): Promise<[Recording, Recording]> {
   const { against, scenario: _scenario, strategy: _strategy, peers: _peers, ...fileFlags } = flags;
   if ((other === undefined) === (against === undefined)) {
-    const expected = 'either a second run or --against FILE';
-    throw usageError(`diff needs ${expected}`, {
-      source: 'diff',
-      found: other ?? target,
-      expected,
-    });
+    throw usageError(`diff needs either a second run or --against FILE`);
   }
   // When a seed is compared with a file, each takes only the options that apply to it.
   const isMixed = other !== undefined && isSeed(target) !== isSeed(other);
@@ -75,12 +65,7 @@ async function openBoth(
   const first = await open(target);
   if (against === undefined) return [first, await open(other!)];
   if (!first.canResume) {
-    const message = '--against does not apply to a lab run';
-    throw usageError(message, {
-      source: '--against',
-      found: 'a lab run',
-      expected: 'a schedule file or a seed',
-    });
+    throw usageError('--against does not apply to a lab run');
   }
   return [
     first,

@@ -43,12 +43,7 @@ export function loadCorpus(
   const found = directory ?? CORPUS_DIRECTORY;
   const whole = corpusIn(folders, scenario, spec, (folder) => homeOf(folder, found));
   if (before === undefined || whole.digest === before) return whole;
-  const expected = 'the regressions that the campaign started with';
-  throw usageError(`${found} does not hold ${expected}`, {
-    source: '--regressions',
-    found,
-    expected,
-  });
+  throw usageError(`${found} does not hold the regressions that the campaign started with`);
 }
 
 function corpusIn(

@@ -20,8 +20,8 @@ import { printCounterexample } from '../../../record/counterexample/print.ts';
 import { formatMicros } from '../../../record/format/format.ts';
 import { printUnwritten } from '../../output/campaign.ts';
 import { seedTarget } from '../../../project/files/run-arguments.ts';
-import { commandsOfRun, fileTarget, commandLine } from '../../output/command-lines.ts';
-import { grouped, isTimed, label, plural } from '../../output/format.ts';
+import { commandsOfRun, commandLine } from '../../output/command-lines.ts';
+import { shellQuote, grouped, isTimed, label, plural } from '../../output/format.ts';
 import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts';
 import type { Pages } from '../../output/page-code.ts';
 import type { Terminal } from '../../output/terminal.ts';
@@ -70,7 +70,7 @@ async function writeFailure(
   const file =
     content === null ? null : writeArtefact(directory, fileName('json'), content, OPTION);
   const bySeed = isRunOfSeed(report) ? seedTarget(seed, scenario, schedule.config) : '';
-  const target = file === null ? bySeed : fileTarget(file);
+  const target = file === null ? bySeed : shellQuote(file);
   const origin = describeOrigin({ seed, regression }, scenario);
   const entry = {
     property,
@@ -103,14 +103,14 @@ async function writeFailure(
   if ('problem' in shrunk) return { ...listed, problem: `Not shrunk: ${shrunk.problem}` };
   const { story, result } = shrunk;
   const { schedule: small, decisions } = result.best;
-  const commands = commandsOfRun(fileTarget(shrunk.file));
+  const commands = commandsOfRun(shellQuote(shrunk.file));
   const problem = await writePage(page, { schedule: small, commands, story });
   if (problem !== null) return { ...listed, problem };
   const size = { decisions: decisions.length, servers: small.config.peers };
   const summary = {
     page,
     file: name,
-    target: fileTarget(shrunk.file),
+    target: shellQuote(shrunk.file),
     ...size,
     story: printCounterexample(story, undefined, undefined, ABRIDGED),
   };

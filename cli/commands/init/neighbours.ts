@@ -1,5 +1,5 @@
 /** Keeps the files of a template out of the way of an existing project's compiler. */
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import type * as GetTsconfig from 'get-tsconfig';
@@ -7,6 +7,7 @@ import type { ParseError } from 'jsonc-parser';
 import { jsonc, readJsonBytes, textOf, withMember } from './json-file.ts';
 import type { Revision } from './write-project.ts';
 import { foldersUp } from '../../../lib/node/find-upwards.ts';
+import { isFile } from '../../../lib/node/file-kind.ts';
 
 // Other commands should not pay for loading it.
 const load = (name: string): unknown => createRequire(import.meta.url)(name);
@@ -33,7 +34,7 @@ function listConfigs(directory: string): string[] {
     return names
       .toSorted()
       .map((name) => join(directory, name))
-      .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
+      .filter(isFile);
   } catch {
     return [];
   }

@@ -13,6 +13,7 @@ import { shellQuote } from '../../output/format.ts';
 import { ITEM, printRows, type Row } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { subjectUnderTest } from '../../../project/lab/subject.ts';
+import { groupsOf } from '../../../lib/arrays.ts';
 
 /** The legends of the trace lines, for pure peers and for lab-style servers. */
 const PURE_LEGEND = 'log entries are index/term; the ends of sleeps are omitted';
@@ -86,8 +87,8 @@ function commandRows(report: LabFailureReport): readonly Row[] {
 /** Describes the longest-running stuck handler for each server and method. */
 function describeStuckHandlers(calls: readonly OpenCall[]): readonly string[] {
   const stuck = calls.filter(({ forMs }) => forMs >= STUCK_MS);
-  const groups = Map.groupBy(stuck, ({ server, method }) => `${server} ${method}`);
-  return [...groups.values()].map((group) => {
+  const groups = groupsOf(stuck, ({ server, method }) => `${server} ${method}`);
+  return groups.map((group) => {
     const [longest] = group.toSorted((a, b) => b.forMs - a.forMs);
     const others = group.length === 1 ? '' : `; later calls also waiting: ${group.length - 1}`;
     return `${describeOpenCall(longest!)}${others}`;

@@ -49,6 +49,7 @@ import type { Terminal } from '../../output/terminal.ts';
 import { withoutOption } from '../../options/rules.ts';
 import { fillHelp } from '../../output/help.ts';
 import { subjectUnderTest } from '../../../project/lab/subject.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const LAB_HELP = fillHelp(`
 A Go package gets the tests in its folder, with a virtual clock and a seeded scheduler (see docs/go-lab.md).
@@ -91,11 +92,7 @@ const PARTS: readonly string[] = [
 /** The Raft parts of newer editions whose names are unused in the 2022 edition. */
 const NEWER_PARTS: readonly string[] = ['3C', '3D'];
 
-export function addLabCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addLabCommand: AddCommand = (program, terminal, finish) => {
   program
     .command('lab')
     .description("run the tests of MIT's 6.824 in virtual time, from a seed")
@@ -132,7 +129,7 @@ export function addLabCommand(
     .action(async (words: readonly string[], flags: LabFlags, command: Command) => {
       finish(await runSuites(terminal, command, words, flags));
     });
-}
+};
 
 /** Runs the folder's Go tests, the port, or both. A word selects tests from each of them that has any for it. */
 async function runSuites(
@@ -193,8 +190,9 @@ async function runPort(
     (name) => GO_OPTIONS.includes(name) && !ignored.includes(name),
   );
   if (option !== undefined) {
-    const expected = '--peer with a directory that has Go tests, and one of those to run';
-    throw usageError(`${option} needs ${expected}`, { source: option, found: option, expected });
+    throw usageError(
+      `${option} needs --peer with a directory that has Go tests, and one of those to run`,
+    );
   }
   const { maxFailures = 1 } = flags;
   const isGiven = flags.maxFailures !== undefined;
@@ -216,11 +214,7 @@ async function runLabCommand(
   if (results !== null) checkFiniteRange(flags);
   if (flags.trace === true) checkTrace(tests.length, isOne);
   if (flags.trace === true && flags.failures !== undefined) {
-    throw usageError('--failures cannot be used with --trace, which writes no files.', {
-      source: '--failures',
-      found: flags.failures,
-      expected: 'no --trace',
-    });
+    throw usageError('--failures cannot be used with --trace, which writes no files.');
   }
   const subject = subjectUnderTest().without(flags.without);
   const common = { subject, failures: results ?? flags.failures ?? 'failures' };

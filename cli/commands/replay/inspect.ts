@@ -225,7 +225,6 @@ function announce(terminal: Terminal, recording: Recording, stops: Stops, wasOpe
   err('Waiting', 'for a debugger; Ctrl-C cancels');
 }
 
-/** The options that select stops. They can be combined. */
 /** For each event to stop before, in ascending order, the options that selected it. */
 type Stops = ReadonlyMap<number, readonly string[]>;
 
@@ -263,29 +262,15 @@ function findViolation(recording: Recording, option: string): number {
   const { violation, violationAt } = recording;
   if (violation === null) {
     const hint = 'To stop elsewhere: --inspect-at K, or --break-on PREDICATE.';
-    throw usageError(`${option} needs a violation, but this run has none`, {
-      source: option,
-      found: recording.result.verdict,
-      expected: 'a failing run',
-      hint,
-    });
+    throw usageError(`${option} needs a violation, but this run has none`, hint);
   }
   const { property, kind } = violation;
   if (kind === 'liveness') {
     const hint = `Try --break-on heal, or --inspect-at ${recording.length - 1} for the last event.`;
-    throw usageError(`${option}: no single event violates ${property} (liveness)`, {
-      source: option,
-      found: `${property} (liveness)`,
-      expected: 'a safety violation',
-      hint,
-    });
+    throw usageError(`${option}: no single event violates ${property} (liveness)`, hint);
   }
   if (violationAt >= 0) return violationAt;
-  throw usageError(`${option}: ${property} was violated before the first event`, {
-    source: option,
-    found: property,
-    expected: 'a violation in an event',
-  });
+  throw usageError(`${option}: ${property} was violated before the first event`);
 }
 
 function findMatches(recording: Recording, text: string): readonly number[] {
@@ -296,12 +281,7 @@ function findMatches(recording: Recording, text: string): readonly number[] {
   if (matches.length > 0) return matches;
   requirePlaces(predicate, '--break-on');
   const hint = `--trace prints all ${grouped(events.length)} events of this run.`;
-  throw usageError(`--break-on: no event matches '${text}'`, {
-    source: '--break-on',
-    found: text,
-    expected: 'a predicate that some event matches',
-    hint,
-  });
+  throw usageError(`--break-on: no event matches '${text}'`, hint);
 }
 
 const HOST = '127.0.0.1';

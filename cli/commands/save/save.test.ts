@@ -10,7 +10,8 @@ import {
 } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { expectationOf, recordRun, thisEngine } from '../../../project/files/recorded-run.ts';
+import { expectationOf, recordRun } from '../../../project/files/recorded-run.ts';
+import { thisEngine } from '../../../project/files/this-engine.ts';
 import { replayRegression } from '../../../api/regression.ts';
 import { regressionTest } from '../../../campaign/corpus/test-file.ts';
 import { scenarioNamed } from '../../../scenarios/index.ts';

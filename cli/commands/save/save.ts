@@ -29,6 +29,7 @@ import { fillHelp } from '../../output/help.ts';
 import { doubtsAbout } from '../../../campaign/failures/doubts.ts';
 import { foldersCalled } from '../../../campaign/failures/stored.ts';
 import { isRecordedCheck } from '../../../sim/check/external-checks.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const SAVE_HELP = fillHelp(`
 Writes DIRECTORY/NAME.json, the run as decisions, and NAME.test.ts, a short test
@@ -58,12 +59,7 @@ interface SaveFlags {
   readonly force?: true;
 }
 
-/** Adds the command to `program`. */
-export function addSaveCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addSaveCommand: AddCommand = (program, terminal, finish) => {
   program
     .command('save')
     .description('save a failing schedule as a regression test')
@@ -91,7 +87,7 @@ export function addSaveCommand(
         finish(ExitCode.Pass);
       },
     );
-}
+};
 
 function openFile(path: string): Pick<SaveRequest, 'file' | 'scenario'> {
   // This command has no options to describe the run of a seed, so digits are a file name.

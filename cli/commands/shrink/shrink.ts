@@ -1,5 +1,4 @@
 /** `raft-sim shrink`: reduces a failing schedule and prints the resulting counterexample. */
-import type { Command } from 'commander';
 import { catchUserError } from '../../../campaign/engine/errors.ts';
 import {
   shrinkFailure,
@@ -37,6 +36,7 @@ import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation, formatDuration, label, plural, shellQuote } from '../../output/format.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { withProgress, type Display } from '../../output/watch.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const SHRINK_HELP = fillHelp(`
 Converts the run to a list of decisions and removes what it can: decisions, kinds of decisions, servers, and disk and service
@@ -60,12 +60,7 @@ interface ShrinkFlags extends TargetFlags {
   readonly resume?: true;
 }
 
-/** Adds the command to `program`. */
-export function addShrinkCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addShrinkCommand: AddCommand = (program, terminal, finish) => {
   withTarget(program.command('shrink'))
     .description('reduce a failure to a short counterexample')
     .option(
@@ -90,7 +85,7 @@ export function addShrinkCommand(
     .action(async (target: string, flags: ShrinkFlags) => {
       finish(await shrinkTarget(terminal, target, flags));
     });
-}
+};
 
 /** Of a longer counterexample, steps in the middle are omitted. `--markdown` writes all. */
 const MAX_STEPS = 150;

@@ -18,11 +18,7 @@ export function stepperFiles(): Omit<StepperIo, 'out' | 'width'> {
   return {
     save(recording: Recording, path): string {
       if (recording.canResume) return saveRun(recording.peer, recording.schedule, path);
-      throw usageError('a lab run cannot be saved as a schedule', {
-        source: 'save',
-        found: 'a lab run',
-        expected: 'the run of a schedule',
-      });
+      throw usageError('a lab run cannot be saved as a schedule');
     },
     export: (recording: Recording, name, path) => {
       const format = parseFormat(name);

@@ -1,6 +1,6 @@
 /** `raft-sim step`: the interactive stepper. It reads commands from a terminal or a pipe. */
 import { createInterface, type Interface } from 'node:readline';
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 import type { Peer, PeerMessage } from '../../../contract/peer.ts';
 import { Session } from '../../../debugger/session.ts';
 import type { StepperIo } from '../../../debugger/stepper/command.ts';
@@ -22,6 +22,7 @@ import { printRows } from '../../output/report.ts';
 import { streamWidth, type Terminal } from '../../output/terminal.ts';
 import { historyFile, appendHistory, MAX_HISTORY_LINES, readHistory } from './history.ts';
 import { stepperFiles } from './io.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const STEP_HELP = fillHelp(`
 Records the run, then reads commands; 'help' lists them. The prompt names the next event. Going back is as cheap as going
@@ -40,12 +41,7 @@ interface StepFlags extends TargetFlags {
   readonly atViolation?: true;
 }
 
-/** Adds the command to `program`. */
-export function addStepCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addStepCommand: AddCommand = (program, terminal, finish) => {
   withTarget(program.command('step'))
     .description('step through a run: forwards, backwards, and what-if')
     .option('--at <K>', 'start just before event #K', (text) =>
@@ -71,7 +67,7 @@ export function addStepCommand(
       printRows(terminal, [['Peer', describePeer(peer)]]);
       finish(await step(terminal, peer, schedule, options, { stream: process.stdin, ...input }));
     });
-}
+};
 
 export interface StepOptions {
   /** The event to start before. */

@@ -8,8 +8,8 @@ import type {
 } from '../../../campaign/history/trends.ts';
 import { escapeHtml } from '../../../explorer/html.ts';
 import { htmlPage, htmlText as text, wideHtml } from '../../output/html-page.ts';
-import { commandLine, fileTarget } from '../../output/command-lines.ts';
-import { capitalise, grouped, plural } from '../../output/format.ts';
+import { commandLine } from '../../output/command-lines.ts';
+import { shellQuote, capitalise, grouped, plural } from '../../output/format.ts';
 import {
   describeBound,
   describeExcused,
@@ -115,7 +115,7 @@ function failure(one: FailureTrend): string {
     gone?.isMended === true
       ? ''
       : ` <span class="${gone === null ? 'bad' : 'maybe'}">${name}</span>`;
-  const command = gone === null ? commandLine(`replay ${fileTarget(last.file)}`) : null;
+  const command = gone === null ? commandLine(`replay ${shellQuote(last.file)}`) : null;
   return `<li><h3>${text(property)} <span class="faint">(${text(kind)})</span>${state}</h3>
 <p>${text(capitalise(reason))}.</p>
 <p class="faint">First ${text(describeSighting(first))}, last ${text(describeSighting(last))}</p>

@@ -1,5 +1,4 @@
 /** `raft-sim trends`: summarises a history of campaigns. */
-import type { Command } from 'commander';
 import { readHistory } from '../../../campaign/history/history.ts';
 import { computeTrends, type Trends } from '../../../campaign/history/trends.ts';
 import { printable, RaftSimError, jsonText } from '../../../lib/errors.ts';
@@ -12,6 +11,7 @@ import { invocation, label } from '../../output/format.ts';
 import { wrapping, type Terminal } from '../../output/terminal.ts';
 import { trendsPage } from './page.ts';
 import { printTrends } from './report.ts';
+import type { AddCommand } from '../../options/add-command.ts';
 
 const HELP = fillHelp(`
 fuzz --since keeps the result of each campaign in a directory. trends shows the seeds, events, speed and coverage points of
@@ -34,12 +34,7 @@ interface TrendsFlags {
   readonly json?: string;
 }
 
-/** Adds the command to `program`. */
-export function addTrendsCommand(
-  program: Command,
-  terminal: Terminal,
-  finish: (code: ExitCode) => void,
-): void {
+export const addTrendsCommand: AddCommand = (program, terminal, finish) => {
   program
     .command('trends')
     .description('show the results of campaigns over time')
@@ -50,7 +45,7 @@ export function addTrendsCommand(
     .action((directory: string, flags: TrendsFlags) => {
       finish(runTrends(terminal, directory, flags));
     });
-}
+};
 
 /**
  * Returns the exit code. Throws RaftSimError: E_FILE if there is no result, E_USAGE or E_WRITE if a

@@ -195,11 +195,7 @@ function requireSourceLine({ session }: Debuggee, { file, line }: Place): Source
   const message = canResume
     ? `the peer has no JavaScript or TypeScript code at or after ${basename(file)}:${line}`
     : 'breakpoints in source files do not work in a lab run';
-  throw usageError(message, {
-    source: 'breakpoint',
-    found: `${file}:${line}`,
-    expected: "a line of the peer's code",
-  });
+  throw usageError(message);
 }
 
 /** Replaces each `{expression}` in the message of a logpoint with its value. */

@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { RaftSimError, resultOrError } from '../../../../lib/errors.ts';
+import { resultOrError, type RaftSimError } from '../../../../lib/errors.ts';
 import { originOf } from '../../../../project/config/under-test.ts';
 import { writeArtefact } from '../../../../project/files/artefact.ts';
-import { thisEngine } from '../../../../project/files/recorded-run.ts';
+import { thisEngine } from '../../../../project/files/this-engine.ts';
 import {
   failureFields,
   printTestRunFile,

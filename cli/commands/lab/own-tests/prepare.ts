@@ -16,12 +16,10 @@ export function allowOnly(
     (name) => !['--peer', '--config', '--no-config', ...allowed].includes(name),
   );
   if (option === undefined) return;
-  throw usageError(`${option} does not apply to ${what}`, {
-    source: option,
-    found: option,
-    expected: `one of ${allowed.join(', ')}`,
-    hint: `These options do: ${allowed.join(', ')}.`,
-  });
+  throw usageError(
+    `${option} does not apply to ${what}`,
+    `These options do: ${allowed.join(', ')}.`,
+  );
 }
 
 /**
@@ -35,12 +33,10 @@ export async function buildOwnTests(
 ): Promise<TestBuild> {
   const { ownTests } = currentSetup();
   if (ownTests === undefined) {
-    throw usageError("runs of a directory's own Go tests need --peer with that directory", {
-      source: '--peer',
-      found: 'no directory with Go tests',
-      expected: 'a directory with Go tests',
-      hint: `A file never loads code by itself: add --peer ${shellQuote(recorded)}`,
-    });
+    throw usageError(
+      "runs of a directory's own Go tests need --peer with that directory",
+      `A file never loads code by itself: add --peer ${shellQuote(recorded)}`,
+    );
   }
   const build = await buildTests(ownTests, options);
   useTestBinary(pathToFileURL(build.binary).href, build.code);
