@@ -12,6 +12,7 @@ import {
   discardReason,
   eventSubject,
   changeLabel,
+  describeChanges,
 } from '../record/format/events.ts';
 import { changesOf, type Change } from '../record/changes.ts';
 import { downtimesOf, faultsOf } from '../record/fault-intervals.ts';
@@ -20,7 +21,7 @@ import { fatesOf } from '../record/message-fate.ts';
 import { describeVerdict } from '../record/format/verdict.ts';
 import type { Recording } from '../record/recording.ts';
 import { untracedHistory } from '../record/history/history.ts';
-import { describeChanges, unseenIn } from '../record/format/unseen.ts';
+import { unseenIn } from '../record/format/unseen.ts';
 import type { PeerMessage } from '../contract/peer.ts';
 import { formatSeed } from '../sim/random/choose.ts';
 import { allInvariants } from '../sim/check/invariants/index.ts';

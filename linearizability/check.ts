@@ -182,10 +182,7 @@ export function partsOf(model: Model, history: readonly Operation[]): readonly P
   for (const operation of history) {
     const { input, output } = operation;
     if (output === undefined && model.changes?.(input, output) === false) continue;
-    const name = model.part?.(input) ?? '';
-    const part = parts.get(name);
-    if (part === undefined) parts.set(name, [operation]);
-    else part.push(operation);
+    parts.getOrInsertComputed(model.part?.(input) ?? '', () => []).push(operation);
   }
   return [...parts].map(([name, operations]) => ({ name, operations: inOrder(operations) }));
 }

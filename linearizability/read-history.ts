@@ -75,8 +75,7 @@ function withJsonValues(operations: readonly RegisterOperation[]): readonly Regi
   const convert = (value: unknown, role: string): unknown => {
     const near = approximate(value);
     const [text, original] = [role + textOf(near), textOf(value)];
-    isLossless &&= (originals.get(text) ?? original) === original;
-    originals.set(text, original);
+    isLossless &&= originals.getOrInsert(text, original) === original;
     return near;
   };
   const converted = operations.map((each) => {

@@ -192,8 +192,7 @@ function identifyEvents(
     const key = `${node} ${name} ${what}`;
     const count = (counts.get(key) ?? 0) + 1;
     counts.set(key, count);
-    const id = numbering.get(`${count} ${key}`) ?? numbering.size;
-    numbering.set(`${count} ${key}`, id);
+    const id = numbering.getOrInsert(`${count} ${key}`, numbering.size);
     named.set(id, { event: number, follows: newest.get(node) });
     byEvent.set(number, id);
     newest.set(node, id);
@@ -212,14 +211,13 @@ export function twinOf(run: Recording): Recording {
   const { peer, schedule, canResume, events } = run;
   const isPlain = schedule.decisions !== undefined && !events[healOf(run)]?.touches.length;
   if (isPlain || !canResume) return run;
-  if (!twins.has(run)) {
+  return twins.getOrInsertComputed(run, () => {
     const config = withNonZeroLatency(schedule.config);
-    twins.set(
-      run,
-      new Recording(peer, withDecisions({ ...schedule, config }, run.decisionsToReplay, false)),
+    return new Recording(
+      peer,
+      withDecisions({ ...schedule, config }, run.decisionsToReplay, false),
     );
-  }
-  return twins.get(run)!;
+  });
 }
 
 /** Returns the event of `run` that contains event `number` of its `twin`, or -1 for -1. */

@@ -44,13 +44,11 @@ describe('the causal past', () => {
         const clocks = clocksOf(steps, SERVERS);
         steps.forEach((_, late) => {
           const past = reachable(steps, late);
-          const { inside, outside, outsideShare } = clocks.coneOf([late]);
+          const inside = clocks.coneOf([late]);
           steps.forEach((_step, early) => {
             expect(clocks.isBefore(early, late)).toBe(past.has(early));
             expect(inside[early]).toBe(past.has(early));
           });
-          expect(outside).toEqual([...steps.keys()].filter((at) => !past.has(at)));
-          expect(outsideShare).toBe(outside.length / steps.length);
         });
       }),
       { numRuns: 200 },
@@ -60,9 +58,8 @@ describe('the causal past', () => {
   test('of several steps is the union of their pasts, and of no steps is empty', () => {
     const steps = [1, 2, 1, 3].map((node) => ({ node, cause: -1 }));
     const clocks = clocksOf(steps, SERVERS);
-    expect(clocks.coneOf([1, 2]).outside).toEqual([3]);
-    expect(clocks.coneOf([]).outside).toEqual([0, 1, 2, 3]);
-    expect(clocksOf([], 0).coneOf([])).toEqual({ inside: [], outside: [], outsideShare: 0 });
+    expect(clocks.coneOf([1, 2])).toEqual([true, true, true, false]);
+    expect(clocks.coneOf([])).toEqual([false, false, false, false]);
   });
 
   test('of a run follows its messages', () => {

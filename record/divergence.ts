@@ -8,8 +8,7 @@ import type { Envelope } from '../sim/node/envelope.ts';
 import type { Step } from '../sim/node/step.ts';
 import { Memento } from '../sim/peer/mutable/replaying-peer.ts';
 import type { Observer } from '../sim/world/observer.ts';
-import { diff, type Difference } from './diff.ts';
-import { textOf } from '../sim/node/values.ts';
+import { diff, leafText, type Difference } from './diff.ts';
 
 /** The first difference between two runs, as plain data. */
 export interface RunDivergence {
@@ -90,12 +89,8 @@ export function compareOutputLogs(first: OutputLog, second: OutputLog): RunDiver
     if (found === null) continue;
     const { event, server, input } = either;
     const { path: field, before, after } = found;
-    return { event, server, input, field, first: formatValue(before), second: formatValue(after) };
+    return { event, server, input, field, first: leafText(before), second: leafText(after) };
   }
-}
-
-function formatValue(value: unknown): string | null {
-  return value === undefined ? null : textOf(value);
 }
 
 function compareOutputs(a: StepOutput, b: StepOutput): Difference | null {

@@ -14,7 +14,6 @@ import { packRun } from '../explorer/payload.ts';
 import { faultsOf } from '../record/fault-intervals.ts';
 import { Recording } from '../record/recording.ts';
 import { printMermaidRun } from '../record/exports/mermaid.ts';
-import { findNecessity } from '../record/counterexample/necessity.ts';
 import { recordSteps } from '../record/counterexample/record.ts';
 import { normalise } from '../record/counterexample/settle.ts';
 import { buildCounterexample } from '../record/counterexample/counterexample.ts';
@@ -31,6 +30,7 @@ import { signatureOf } from '../sim/check/signature.ts';
 import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { leading, sized } from './tier.ts';
+import { findNecessity } from '../record/counterexample/testing.ts';
 
 /** A planted bug, a seed that shows it, and the violated invariant. */
 const FAILURES = [

@@ -40,7 +40,8 @@ export function printBugIndex(examples: readonly BugExample[]): string {
 
 function row({ bug, counterexample }: BugExample): string {
   const { name, description, source } = bug;
-  const { violation, servers, decisions } = counterexample.header;
+  const { violation, servers } = counterexample.header;
+  const decisions = counterexample.steps.length;
   const cells = [
     `[${name}](${name}.md)`,
     description,

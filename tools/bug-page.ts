@@ -5,7 +5,6 @@ import { readSchedule } from '../project/files/read-schedule.ts';
 import type { PlantedBug } from '../scenarios/bugs/index.ts';
 import { scenarioNamed } from '../scenarios/index.ts';
 import { formatSeed } from '../sim/random/choose.ts';
-import { findNecessity } from '../record/counterexample/necessity.ts';
 import { printMarkdown } from '../record/counterexample/print.ts';
 import { describeSize } from '../record/counterexample/summary.ts';
 import {
@@ -13,6 +12,7 @@ import {
   type CounterexampleTrace,
 } from '../record/counterexample/counterexample.ts';
 import { linkIssues, linkSources } from './source-links.ts';
+import { findNecessity } from '../record/counterexample/testing.ts';
 
 /** The budget for finding the necessary steps, the same as in `raft-sim shrink`. */
 const NECESSITY_RUNS = 1_000;

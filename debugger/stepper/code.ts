@@ -21,7 +21,7 @@ import { wrap, wrapBelow } from '../../lib/wrap.ts';
 import { withSources } from '../../record/cause/sources.ts';
 import { openingRows } from '../../record/cause/opening-rows.ts';
 import { plural } from '../../record/format/format.ts';
-import { rejectArgument, truncateLine, type Stepping } from './command.ts';
+import { rejectArgument, truncateLine, type Stepping, type StepperIo } from './command.ts';
 import { eventLine } from './event-line.ts';
 
 /** The limit on the calls of a function and the values of a line, without and with a function's name. */
@@ -112,7 +112,7 @@ function actingLine(
 
 /** Prints the call that ran the line `acting`. A small helper explains little, so its callers follow while they fit. */
 function printActing(
-  io: Printer,
+  io: StepperIo,
   code: ExecutedCode,
   calls: readonly ListedCall[],
   acting: SourceLocation | undefined,
@@ -137,9 +137,12 @@ function printActing(
   }
 }
 
-type Printer = Pick<Stepping['io'], 'out' | 'outCode' | 'width'>;
-
-function printCall(io: Printer, code: ExecutedCode, call: ListedCall, rows: readonly Row[]): void {
+function printCall(
+  io: StepperIo,
+  code: ExecutedCode,
+  call: ListedCall,
+  rows: readonly Row[],
+): void {
   const from = call.caller ? `, called from ${call.caller}` : '';
   io.out(`${call.title} at ${code.files[call.file]!.file}:${call.first}${from}`, 'bold');
   for (const { source, values } of rows) {

@@ -4,9 +4,15 @@
  * on the trace of TigerBeetle's VOPR.
  */
 import { formatMicros, formatRoleMark } from '../../record/format/format.ts';
-import { describeEvent, describeSent, isTimed, wordsOf } from '../../record/format/events.ts';
+import {
+  describeEvent,
+  describeSent,
+  isTimed,
+  wordsOf,
+  describeChanges,
+} from '../../record/format/events.ts';
 import type { Recording } from '../../record/recording.ts';
-import { describeChanges, unseenIn } from '../../record/format/unseen.ts';
+import { unseenIn } from '../../record/format/unseen.ts';
 
 const COLUMN = 6;
 

@@ -72,7 +72,7 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
       printConflict(this);
     }
     this.io.out("'=>' marks the event that comes next. 'help' lists the commands.");
-    this.io.out(`   ${this.heading}`.trimEnd(), 'dim');
+    this.io.out(`   ${headLine(recording, this.io.width)}`.trimEnd(), 'dim');
     this.showMove(-1);
   }
 
@@ -128,10 +128,5 @@ export class Stepper<S, M extends PeerMessage> implements Stepping<S, M> {
       const { property, message } = recording.violation!;
       this.io.out(`   VIOLATION of ${property}: ${message}`, 'red');
     }
-  }
-
-  /** The column headings of the event lines. */
-  get heading(): string {
-    return headLine(this.session.recording, this.io.width);
   }
 }

@@ -8,6 +8,7 @@ import { applyTheme } from './ui/common/hooks.ts';
 import type { View } from './model/view.ts';
 import { escapeNode, visibleText } from './model/visible-text.ts';
 import './styles/index.css';
+import { errorMessage } from './model/engine-client.ts';
 
 declare global {
   /** The current run and view, for tests and the browser console. */
@@ -25,7 +26,7 @@ try {
   render(<App trunk={scene} />, root);
 } catch (error) {
   root.className = 'failed';
-  root.textContent = `This page cannot show its run: ${visibleText(error instanceof Error ? error.message : String(error))}`;
+  root.textContent = `This page cannot show its run: ${visibleText(errorMessage(error))}`;
   throw error;
 }
 

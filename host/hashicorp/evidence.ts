@@ -56,7 +56,7 @@ export class Evidence {
       own.at(-1)?.number ?? -1,
       ...compared.map((each) => each.event),
     ].filter((root) => root >= 0 && root < recording.length);
-    return roots.length === 0 || causality.coneOf(roots).inside[event] === true;
+    return roots.length === 0 || causality.coneOf(roots)[event] === true;
   }
 
   option(name: string): unknown {

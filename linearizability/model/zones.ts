@@ -7,6 +7,7 @@
  */
 import { textOf, type Operation } from './operation.ts';
 import type { RegisterInput } from './register.ts';
+import { isObject } from '../../lib/values/values.ts';
 
 interface Cluster {
   /** When the write was invoked; Infinity if none has been seen. */
@@ -33,24 +34,8 @@ export function checkByZones(
   /** One representative of each collection, because a Map compares objects by identity. */
   const collections = new Map<string, unknown>();
   const clusterOf = (given: unknown): Cluster => {
-    let value = given;
-    if (typeof given === 'object' && given !== null) {
-      const text = textOf(given);
-      value = collections.get(text) ?? given;
-      collections.set(text, value);
-    }
-    let cluster = clusters.get(value);
-    if (cluster === undefined) {
-      cluster = {
-        written: Infinity,
-        firstEnd: Infinity,
-        lastBeginning: -Infinity,
-        firstRead: Infinity,
-        isRead: false,
-      };
-      clusters.set(value, cluster);
-    }
-    return cluster;
+    const value = isObject(given) ? collections.getOrInsert(textOf(given), given) : given;
+    return clusters.getOrInsertComputed(value, newCluster);
   };
   Object.assign(clusterOf(initial), { written: START, firstEnd: START, lastBeginning: START });
   for (const { input, output, began, ended } of operations) {
@@ -102,4 +87,14 @@ function fits(clusters: readonly Cluster[]): boolean {
     if (isHeld) heldTo = high;
   }
   return true;
+}
+
+function newCluster(): Cluster {
+  return {
+    written: Infinity,
+    firstEnd: Infinity,
+    lastBeginning: -Infinity,
+    firstRead: Infinity,
+    isRead: false,
+  };
 }

@@ -54,8 +54,7 @@ export function answerDifferently(
   return lists.flatMap(sampleOf).some((state) => {
     const key = keyOf(state);
     const results = calls.map((call) => resultOf(model, state, call)).join();
-    if (!seen.has(key)) seen.set(key, results);
-    return seen.get(key) !== results;
+    return seen.getOrInsert(key, results) !== results;
   });
 }
 

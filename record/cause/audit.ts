@@ -96,8 +96,7 @@ class Auditor {
     for (const entry of after.log === section.before.log ? [] : entriesOf(after))
       this.held.add(`${node} ${entry[0]} ${entry[1]}`);
     if (leader?.node === node)
-      for (const entry of entriesOf(after))
-        leader.log.set(entry[0], leader.log.get(entry[0]) ?? entry);
+      for (const entry of entriesOf(after)) leader.log.getOrInsert(entry[0], entry);
     return remarks;
   }
 

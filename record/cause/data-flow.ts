@@ -184,8 +184,7 @@ function traceRepetition(steps: Steps): Lead[] {
       const entry = after.log.entryAt(index);
       if (entry === undefined || (entry.kind ?? 'command') !== 'command') continue;
       const name = describeCommand(entry.command);
-      const first = firstIndex.get(name) ?? index;
-      firstIndex.set(name, first);
+      const first = firstIndex.getOrInsert(name, index);
       if (first === index) continue;
       const appended = steps.all.find(
         ({ after: { log } }) => log.entryAt(index)?.term === entry.term,

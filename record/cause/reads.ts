@@ -6,7 +6,6 @@ import { describeConfiguration } from '../../sim/node/clients.ts';
 import type { FindingKind } from './kinds.ts';
 import {
   inputOf,
-  isFromLeader,
   lead,
   leadAt,
   namesOf,
@@ -18,6 +17,7 @@ import {
   type Steps,
 } from './steps.ts';
 import { findTurningPoints } from './turning-point.ts';
+import { isFromLeader } from '../../sim/check/unheeded.ts';
 
 /** Whether a step receives the read `id` from its client. */
 export function asksToRead({ event }: ServerStep, id: RequestId): boolean {

@@ -268,8 +268,6 @@ export interface StallOutline {
   readonly roleChanges: readonly ServerStep[];
   /** What repeats, in one sentence without a full stop. It is undefined if nothing does. */
   readonly repeats: string | undefined;
-  /** The step that this sentence gives as an example. */
-  readonly repeated?: ServerStep | undefined;
   /** The step to look at first: the end of the repeating round, or the change of a role. */
   readonly focus: ServerStep | undefined;
 }
@@ -297,8 +295,8 @@ export function outlineOf(steps: Steps): StallOutline {
   // Leaders that keep changing are deposed again and again, so the exchange between those steps says more.
   const isRecurring = steps.recording.violation!.code === 'leaders-change' && last?.arrived != null;
   const focus = isDisturbed && !isRecurring ? all[0]!.steps.at(-1) : (last ?? changes.at(-1));
-  const repeated = round && (describeCount(steps, round) === null ? first : last);
-  return { rounds, roleChanges, repeats, repeated, focus };
+
+  return { rounds, roleChanges, repeats, focus };
 }
 
 /** The last receipt between the two servers that the stall is about, or else a round's last receipt, change of role or step. */

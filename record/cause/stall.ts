@@ -145,15 +145,11 @@ const finalServers = new WeakMap<Recording, readonly Partial<Server>[]>();
 
 /** A server with its timers. It is kept, because a recording that has been rewound would have to run again. */
 export function finalServer({ recording, ids, end }: Steps, id: PeerId): Partial<Server> {
-  if (!finalServers.has(recording))
-    finalServers.set(
-      recording,
-      ids.map((each) => ({
-        up: recording.touchAt(each, end).up,
-        ...surroundingsAt(recording, each, end),
-      })),
-    );
-  return finalServers.get(recording)![id - 1]!;
+  const read = (each: PeerId): Partial<Server> => ({
+    up: recording.touchAt(each, end).up,
+    ...surroundingsAt(recording, each, end),
+  });
+  return finalServers.getOrInsertComputed(recording, () => ids.map(read))[id - 1]!;
 }
 
 export function stallOf(steps: Steps): Stall {
@@ -250,8 +246,7 @@ export function describeConfigurations(steps: Steps): string | null {
     const used =
       view && (view.configuration ?? steps.configurationAt(id, steps.end, view.log.lastIndex));
     if (used === null) continue;
-    const name = describeConfiguration(used);
-    users.set(name, [...(users.get(name) ?? []), id]);
+    users.getOrInsert(describeConfiguration(used), []).push(id);
   }
   const parts = [...users].map(
     ([name, ids]) => `${namesOf(ids)} ${ids.length === 1 ? 'uses' : 'use'} ${name}`,

@@ -139,8 +139,7 @@ export class Steps {
       for (const message of event.sent) {
         const request = asked[message.from]!.get(message.message) ?? event.number;
         this.requests[message.number] = request;
-        if (!this.outputs.has(request)) this.outputs.set(request, []);
-        this.outputs.get(request)!.push(message);
+        this.outputs.getOrInsert(request, []).push(message);
       }
     }
     this.all = [...this.byNumber.values()];
@@ -325,11 +324,6 @@ export function takesOffice({ before, after }: ServerStep): boolean {
 /** Whether a step ends its server's leadership. */
 export function stepsDown({ before, after }: ServerStep): boolean {
   return before.role === 'leader' && after.role !== 'leader';
-}
-
-/** Whether a message with this meaning comes from a leader. */
-export function isFromLeader(meaning: MessageMeaning | null): boolean {
-  return meaning === 'append' || meaning === 'heartbeat' || meaning === 'snapshot';
 }
 
 /** The input of a step, as a noun phrase: `RequestVote t2 last 0/0 from n3`. */

@@ -24,6 +24,7 @@ import {
   leaveStep,
   removeTripwires,
 } from '../../sim/peer/purity-guard.ts';
+import { isObject } from '../../lib/values/values.ts';
 
 /** How many earlier states are tried. */
 const MAX_STATES = 300;
@@ -149,15 +150,11 @@ interface FieldChange {
 export function changedFields({ recording }: Steps, { node, number }: ServerStep): FieldChange[] {
   const [before, after] = [recording.touchAt(node, number), recording.touchAt(node, number + 1)];
   if (recording.peer.states !== 'immutable') return [];
-  if (!isRecord(before.state) || !isRecord(after.state)) return [];
-  const old = before.state;
+  if (!isObject(before.state) || !isObject(after.state)) return [];
+  const old = before.state as Readonly<Record<string, unknown>>;
   return Object.entries(after.state).flatMap(([name, value]) => {
     if (Object.is(old[name], value) || isShown(after, name)) return [];
-    if (isRecord(value) || isRecord(old[name])) return { name, text: `\`${name}\`` };
+    if (isObject(value) || isObject(old[name])) return { name, text: `\`${name}\`` };
     return { name, text: `\`${name}\` from ${partText(old[name], 20)} to ${partText(value, 20)}` };
   });
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null;
 }

@@ -12,7 +12,7 @@ export function findWaits(recording: Recording): readonly string[] {
     const { up, state } = recording.touchAt(id, recording.length);
     const own = up ? ownState(state) : null;
     for (const text of own instanceof HostedTasks ? own.waits() : [])
-      servers.set(text, [...(servers.get(text) ?? []), peerName(id)]);
+      servers.getOrInsert(text, []).push(peerName(id));
   }
   return [...servers]
     .toSorted(([, a], [, b]) => a.length - b.length)

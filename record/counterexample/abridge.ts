@@ -17,14 +17,13 @@ const MIN_HIDDEN = 3;
  * diagnosis names, and the last one, are always among them.
  */
 export function abridge(counterexample: CounterexampleTrace, maxSteps: number): readonly Row[] {
-  const { steps, diagnosis, conflict, references } = counterexample;
+  const { steps, diagnosis, conflictSteps, references } = counterexample;
   if (maxSteps === Infinity) return steps;
   const named = new Set([
     steps.length,
     ...references.map(({ step }) => step),
     ...(diagnosis?.suspects.map(({ step }) => step) ?? []),
-    conflict?.earlier?.event,
-    conflict?.later.event,
+    ...conflictSteps,
   ]);
   const isNamed = (row: Row): boolean => 'number' in row && named.has(row.number);
   return elide(fold(steps, isNamed), isNamed, maxSteps);

@@ -4,7 +4,6 @@ import { raft } from '../../raft/index.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
-import { findNecessity } from './necessity.ts';
 import { printCounterexample } from './print.ts';
 import { buildCounterexample, type CounterexampleTrace } from './counterexample.ts';
 import {
@@ -17,6 +16,7 @@ import {
   saying,
   timeout,
   TWO_VOTES,
+  findNecessity,
 } from './testing.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -146,7 +146,7 @@ describe('a counterexample', () => {
   test('skips decisions that do not apply', () => {
     const decisions = [restart(2), ...TWO_VOTES, timeout(3)];
     const { steps, header } = buildCounterexample(canary, decided(decisions));
-    expect(header.decisions).toBe(3);
+    expect(steps).toHaveLength(3);
     expect(steps).toEqual(buildCounterexample(canary, decided(TWO_VOTES)).steps);
   });
 
@@ -198,17 +198,14 @@ describe('a counterexample', () => {
 
 describe('a long counterexample', () => {
   test.each(leading(PLANTED, 1))('%s: messages, steps and states are consistent', (name, seed) => {
-    const { steps, messages, header } = storyOf(name, seed);
-    expect(steps).toHaveLength(header.decisions);
+    const { steps, messages } = storyOf(name, seed);
     // One expectation for thousands of steps, because each call of `expect` costs time.
     const wrong = steps.filter(({ number, sends, arrival, node, state, decision }) => {
-      const left = sends.every(
-        (at) => messages[at]!.sentIn === number && messages[at]!.from === node,
-      );
+      const left = sends.every((at) => messages[at]!.from === node);
       const got = messages[arrival];
       const came =
         got === undefined ||
-        (got.to === node && got.arrivesIn.includes(number) && got.sentIn < number);
+        (got.to === node && steps.slice(number - 1).every((it) => !it.sends.includes(arrival)));
       const isArrival = decision.do === 'deliver';
       const isDown = decision.do === 'crash';
       return !(
@@ -219,8 +216,6 @@ describe('a long counterexample', () => {
       );
     });
     expect(wrong).toEqual([]);
-    const arrivals = steps.filter(({ arrival }) => arrival >= 0);
-    expect(messages.flatMap(({ arrivesIn }) => arrivesIn)).toHaveLength(arrivals.length);
   });
 
   test('of a double vote refers to the step of the first vote', () => {

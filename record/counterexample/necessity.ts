@@ -11,11 +11,9 @@ import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
-import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
-import { recordSteps, type RunRecord } from './record.ts';
+import type { RunRecord } from './record.ts';
 import { isWait, type SentMessage } from '../format/steps.ts';
-import { normalise } from './settle.ts';
 
 /**
  * The result of changing one part of the run:
@@ -35,8 +33,6 @@ export function isNecessary(verdict: NecessityVerdict | null): boolean {
 export interface Necessity {
   /** The number of modified runs. */
   readonly runs: number;
-  /** Whether every part was tested. */
-  readonly complete: boolean;
   /**
    * The verdict for each decision of the normalised schedule. A crash is removed together with the
    * restart after it.
@@ -65,21 +61,10 @@ interface Experiment {
 }
 
 /**
- * Tests every decision, lost message and lost write of `schedule`, from the violation backwards, in
- * at most `maxRuns` runs, and starts no run once `stops` returns true. The verdicts refer to the
- * schedule as {@link normalise} returns it. If there is no violation, nothing is tested and every
- * verdict is `unknown`.
+ * Tests every decision, lost message and lost write of the run, from the violation backwards, in
+ * at most `maxRuns` runs, and starts no run once `stops` returns true. If there is no violation,
+ * nothing is tested and every verdict is `unknown`.
  */
-export function findNecessity<S, M extends PeerMessage>(
-  peer: Peer<S, M>,
-  schedule: Schedule,
-  maxRuns: number,
-  stops: () => boolean = () => false,
-): Necessity {
-  return necessityOf(peer, recordSteps(peer, normalise(peer, schedule)), maxRuns, stops);
-}
-
-/** Like {@link findNecessity}, for a run that is already recorded. */
 export function necessityOf<S, M extends PeerMessage>(
   peer: Peer<S, M>,
   record: RunRecord,
@@ -105,8 +90,7 @@ export function necessityOf<S, M extends PeerMessage>(
     const result = runSchedule(peer, withDecisions(settled.schedule, changed(), heals));
     answer(verdictOn(result, crucial, signature));
   }
-  const complete = runs === experiments.length;
-  return { runs, complete, decisions, losses, lostWrites };
+  return { runs, decisions, losses, lostWrites };
 }
 
 function verdictOn(result: RunResult, crucial: number, signature: string): NecessityVerdict {

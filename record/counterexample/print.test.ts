@@ -3,11 +3,20 @@ import * as fc from 'fast-check';
 import type { Peer } from '../../contract/peer.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
-import { findNecessity } from './necessity.ts';
 import { printMermaid } from './mermaid.ts';
 import { printCounterexample } from './print.ts';
 import { buildCounterexample, type CounterexampleTrace } from './counterexample.ts';
-import { crash, decided, deliver, drawn, restart, saying, timeout, TWO_VOTES } from './testing.ts';
+import {
+  crash,
+  decided,
+  deliver,
+  drawn,
+  restart,
+  saying,
+  timeout,
+  TWO_VOTES,
+  findNecessity,
+} from './testing.ts';
 import { anyText } from '../../test/any-text.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 

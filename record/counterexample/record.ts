@@ -19,7 +19,7 @@ import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
 import { decisionNode } from '../../sim/schedule/decision.ts';
 import { STEP_US } from '../../sim/world/scheduler.ts';
 import { compactLog } from '../format/format.ts';
-import type { EventName, RunEvent, RunMessage } from '../recorder/run-event.ts';
+import type { EventName, RunEvent } from '../recorder/run-event.ts';
 import { Recording } from '../recording.ts';
 import type {
   RecordedStep,
@@ -118,29 +118,7 @@ export function stepsOf(recording: Recording, settled: NormalisedRun): RunRecord
       ),
     };
   });
-  const late = recording.messages.filter(({ sentIn }) => isHealed && sentIn >= events.length);
-  const aftermath = exchangesIn(late, (message) => peer.describe(message));
-  return { settled, recording, stepOf, steps, messages, servers: recording.size, aftermath };
-}
-
-function exchangesIn<M extends PeerMessage>(
-  messages: readonly RunMessage<M>[],
-  describe: (message: M) => string,
-): readonly Exchange[] {
-  const exchanges = new Map<string, RunMessage<M>[]>();
-  for (const message of messages.filter(({ arrivals }) => arrivals.length > 0)) {
-    const name = `${message.from} ${message.kind}`;
-    const alike = exchanges.get(name);
-    if (alike === undefined) exchanges.set(name, [message]);
-    else alike.push(message);
-  }
-  return [...exchanges.values()]
-    .sort((a, b) => b.length - a.length)
-    .map((alike) => {
-      const { from, message } = alike.at(-1)!;
-      const to = [...new Set(alike.map((each) => each.to))].toSorted((a, b) => a - b);
-      return { from, to, says: describe(message), count: alike.length };
-    });
+  return { settled, recording, stepOf, steps, messages, servers: recording.size };
 }
 
 /** Returns the events before the heal phase. */
@@ -203,18 +181,7 @@ function summariseMessage<S, M extends PeerMessage>(
   return { from, to, says: peer.describe(message), term, vote, match };
 }
 
-/** The delivered messages of one kind from one server. */
-export interface Exchange {
-  readonly from: PeerId;
-  readonly to: readonly PeerId[];
-  /** The description of the last one. */
-  readonly says: string;
-  readonly count: number;
-}
-
 export interface RunRecord {
-  /** The messages delivered in the heal phase, most frequent first. */
-  readonly aftermath: readonly Exchange[];
   readonly settled: NormalisedRun;
   readonly recording: Recording;
   /** The step that an event of the recording belongs to. */

@@ -4,6 +4,9 @@ import type { Decision } from '../../sim/schedule/decision.ts';
 import { AT_ONCE, deliver, timeout } from '../../sim/scheduler/decisions/testing.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
+import { necessityOf, type Necessity } from './necessity.ts';
+import { recordSteps } from './record.ts';
+import { normalise } from './settle.ts';
 
 export { deliver, drawn, timeout } from '../../sim/scheduler/decisions/testing.ts';
 
@@ -38,4 +41,9 @@ export const TWO_VOTES: readonly Decision[] = [
 /** The peer, with `text` as the description of all its messages. */
 export function saying(peer: Peer, text: string): Peer {
   return { ...peer, describe: () => text };
+}
+
+/** Analyses `schedule` in at most `maxRuns` runs. The verdicts refer to its normalised decisions. */
+export function findNecessity(peer: Peer, schedule: Schedule, maxRuns: number): Necessity {
+  return necessityOf(peer, recordSteps(peer, normalise(peer, schedule)), maxRuns, () => false);
 }

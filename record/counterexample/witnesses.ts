@@ -3,10 +3,9 @@
  * leader of a term. A reader looks for them next, and their causal pasts are part of the
  * violation's.
  */
-import { conflictOf, type Side } from '../cause/conflict.ts';
-import type { Conflict } from '../cause/conflict-type.ts';
+import { conflictOf } from '../cause/conflict.ts';
 import { resolveReference } from '../cause/references.ts';
-import { clocksOf, type Cone } from '../causality.ts';
+import { clocksOf } from '../causality.ts';
 import type { RunRecord } from './record.ts';
 
 /** An earlier step that the violation refers to. */
@@ -54,27 +53,16 @@ export function findWitnesses(record: RunRecord): Witnesses {
   return { witnesses, roots: isKnown ? [last, ...found] : null };
 }
 
-/**
- * Returns the conflict of `record` with 1-based step numbers in place of event numbers, or null if
- * no step caused a violation.
- */
-export function conflictBySteps({ recording, stepOf, steps }: RunRecord): Conflict | null {
+/** Returns the 1-based steps of the contradicting facts, or none if no step caused a violation. */
+export function conflictSteps({ recording, stepOf, steps }: RunRecord): number[] {
   const conflict = steps.length === 0 ? null : conflictOf(recording);
-  if (conflict === null || recording.violation?.kind === 'liveness') return null;
-  const { earlier, later, misstep, suspects, cause, detection, index } = conflict;
-  const placed = <T extends Side>(side: T): T => ({ ...side, event: stepOf(side.event) + 1 });
-  return {
-    earlier: earlier && placed(earlier),
-    later: placed(later),
-    misstep: misstep && placed(misstep),
-    suspects: suspects.map(placed),
-    cause: stepOf(cause) + 1,
-    detection: stepOf(detection) + 1,
-    index,
-  };
+  if (conflict === null || recording.violation?.kind === 'liveness') return [];
+  return [conflict.earlier, conflict.later].flatMap((side) => (side ? stepOf(side.event) + 1 : []));
 }
 
-export interface ViolationPast extends Cone {
+export interface ViolationPast {
+  /** For each step, whether it is in the past. */
+  readonly inside: readonly boolean[];
   /**
    * `violation`: the past of everything that the check compares; the other steps are irrelevant.
    * `last step`: the past of the violating step only, because it is unknown what else is compared;
@@ -88,6 +76,6 @@ export function pastOfViolation(record: RunRecord, { roots }: Witnesses): Violat
   const { violation } = record.settled;
   const last = record.steps.length - 1;
   if (violation === null || violation.kind === 'liveness' || last < 0) return null;
-  const cone = clocksOf(record.steps, record.servers).coneOf(roots ?? [last]);
-  return { ...cone, of: roots === null ? 'last step' : 'violation' };
+  const inside = clocksOf(record.steps, record.servers).coneOf(roots ?? [last]);
+  return { inside, of: roots === null ? 'last step' : 'violation' };
 }

@@ -87,8 +87,7 @@ function observableWrites(earlier: readonly Operation[], calls: Calls, from: num
   for (const operation of earlier) {
     const call = calls.describe(operation, operation.end);
     if (call.key === undefined || call.f === 'read' || call.type === 'fail') continue;
-    if (!byKey.has(call.key)) byKey.set(call.key, []);
-    byKey.get(call.key)!.push({ ...call, operation });
+    byKey.getOrInsert(call.key, []).push({ ...call, operation });
   }
   const kept = [...byKey.values()].flatMap((writes) => {
     const swaps = writes.filter(({ f, type }) => f === 'cas' && type === 'ok');

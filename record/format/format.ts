@@ -10,6 +10,7 @@ import {
 import type { SendOutcome } from '../../sim/network/network.ts';
 import { describeEntry } from '../../sim/node/clients.ts';
 import { shownTerm } from '../../sim/node/shown-term.ts';
+import { groupsOf } from '../../lib/arrays.ts';
 
 const FATES: Readonly<Record<SendOutcome, string>> = {
   sent: '',
@@ -81,13 +82,9 @@ export function formatFate(fate: SendOutcome): string {
 
 /** Formats messages, grouping equal ones: `-> n2,n3 RequestVote t4 last 5/2`. */
 export function formatSends(sends: readonly TracedSend[]): string[] {
-  const groups: { text: string; to: string[] }[] = [];
-  for (const { to, text } of sends) {
-    const group = groups.find((each) => each.text === text);
-    if (group === undefined) groups.push({ text, to: [`n${to}`] });
-    else group.to.push(`n${to}`);
-  }
-  return groups.map(({ text, to }) => `-> ${to.join(',')} ${text}`);
+  return groupsOf(sends, ({ text }) => text).map(
+    (group) => `-> ${group.map(({ to }) => `n${to}`).join(',')} ${group[0]!.text}`,
+  );
 }
 
 /** An event shows the commands of at most this many entries. */

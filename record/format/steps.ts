@@ -34,6 +34,7 @@ import {
   STARTS_EMPTY,
 } from './notes.ts';
 import { timerOriginIn } from '../../lib/timer-origin.ts';
+import { groupsOf } from '../../lib/arrays.ts';
 
 /** A message that was sent. */
 export interface SentMessage extends Omit<Required<MessageName>, 'says'> {
@@ -315,21 +316,6 @@ function describeEffect(effect: Effect): string {
       const { key, data, append: appends = false } = effect;
       return formatBlob({ key, size: sizeOf(data), appends });
     }
-    case 'send':
-    case 'setTimer':
-    case 'cancelTimer':
-    case 'apply':
-    case 'applySnapshot':
-    case 'proposalAccepted':
-    case 'readReady':
-    case 'requestDropped':
-    case 'proposalForwarded':
-    case 'callReturned':
-    case 'storeApplied':
-    case 'transferResult':
-    case 'requestSnapshot':
-    case 'stop':
-    case 'log':
     default:
       return '';
   }
@@ -352,14 +338,7 @@ type Message = UnsentMessage & { readonly arrivedIn?: readonly number[] };
  * votes in term 1`.
  */
 function describeMessages(messages: readonly Message[]): string[] {
-  const groups = new Map<string, Message[]>();
-  for (const message of messages) {
-    const key = `${classifyMessage(message)} ${message.says}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [message]);
-    else group.push(message);
-  }
-  return [...groups.values()].map((group) => clause(group));
+  return groupsOf(messages, (it) => `${classifyMessage(it)} ${it.says}`).map(clause);
 }
 
 function clause(group: readonly Message[]): string {

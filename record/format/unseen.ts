@@ -3,8 +3,6 @@
  * return, so the debuggers leave out the events in which the simulator completes them.
  */
 import type { PeerMessage } from '../../contract/peer.ts';
-import { changesOf } from '../changes.ts';
-import { describeOutcome } from './events.ts';
 import type { RunMessage } from '../recorder/run-event.ts';
 import type { Recording } from '../recording.ts';
 
@@ -18,8 +16,11 @@ const known = new WeakMap<object, unknown>();
 
 /** A completion stays visible if it violates a check, or releases messages after another server's step. */
 export function unseenIn<S, M extends PeerMessage>(recording: Recording<S, M>): Unseen<M> {
-  if (known.has(recording)) return known.get(recording) as Unseen<M>;
-  const unseen = { events: new Set<number>(), sent: new Map<number, readonly RunMessage<M>[]>() };
+  return known.getOrInsertComputed(recording, () => findUnseen(recording)) as Unseen<M>;
+}
+
+function findUnseen(recording: Recording): Unseen<PeerMessage> {
+  const unseen = { events: new Set<number>(), sent: new Map<number, RunMessage[]>() };
   const events = recording.peer.adapterTraits?.hidesCompletions === true ? recording.events : [];
   let step: (typeof events)[number] | undefined;
   for (const event of events) {
@@ -33,12 +34,6 @@ export function unseenIn<S, M extends PeerMessage>(recording: Recording<S, M>): 
     if (sent.length > 0)
       unseen.sent.set(step.number, [...(unseen.sent.get(step.number) ?? step.sent), ...sent]);
   }
-  known.set(recording, unseen);
-  return unseen;
-}
 
-/** Describes what event `number` changed, without the messages that wait for its writes. */
-export function describeChanges(recording: Recording, number: number): string[] {
-  const event = recording.events[number]!;
-  return changesOf(recording, number).flatMap((change) => describeOutcome(change, event));
+  return unseen;
 }

@@ -9,7 +9,7 @@ import {
 } from '../../lib/values/display/shape.ts';
 import { isObject, type Part } from '../../lib/values/values.ts';
 import { isLog, textOf } from '../../sim/node/values.ts';
-import { diff, type Difference, type DiffOptions, type TextDifference } from '../diff.ts';
+import { diff, joinPath, type Difference, type DiffOptions, type TextDifference } from '../diff.ts';
 import { isOfRaft, namedParts, show, SHOWN } from './values.ts';
 import { inferred, isInferredLog } from './inferred.ts';
 
@@ -93,7 +93,7 @@ class Comparison {
         if (it !== undefined && isInferredLog(after)) return inferred(it);
         return isObject(it) ? leaf(textOf(it)) : it;
       });
-      yield { path: join(path, each.path), before: old, after: now };
+      yield { path: joinPath(path, each.path), before: old, after: now };
     }
     return leaves.length > 0;
   }
@@ -121,7 +121,7 @@ class Comparison {
       let changes = 0;
       for (const name of names) {
         if (Object.is(old.get(name), now.get(name))) continue;
-        for (const each of this.of(old.get(name), now.get(name), join(path, name), depth + 1)) {
+        for (const each of this.of(old.get(name), now.get(name), joinPath(path, name), depth + 1)) {
           const isLast = ++changes > LISTED_ELEMENTS && isRaw;
           yield isLast ? { path, before, after } : each;
           if (isLast) return true;
@@ -171,8 +171,4 @@ function withoutCommonStart(
       ),
     ]);
   return [rest(old, before), rest(now, after)];
-}
-
-function join(path: string, name: string): string {
-  return path === '' ? name : `${path}.${name}`;
 }

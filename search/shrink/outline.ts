@@ -5,19 +5,13 @@
  */
 import { NONE, type PeerId, type PeerView, type Us } from '../../contract/peer.ts';
 import { asksToRead } from '../../record/cause/reads.ts';
-import {
-  actionsOf,
-  endOf,
-  isFromLeader,
-  requestIn,
-  Steps,
-  type ServerStep,
-} from '../../record/cause/steps.ts';
+import { actionsOf, endOf, requestIn, Steps, type ServerStep } from '../../record/cause/steps.ts';
 import { stepEvents } from '../../record/counterexample/settle.ts';
 import type { Recording } from '../../record/recording.ts';
 import { serverIds } from '../../sim/schedule/bootstrap.ts';
 import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
 import { renameOne } from './rename.ts';
+import { isFromLeader } from '../../sim/check/unheeded.ts';
 
 type GoalKind =
   | { readonly do: 'elect' }

@@ -41,15 +41,6 @@ export function relationOfMessage(
 
 /** Returns the highlight colour, or null to keep the normal colour. */
 export function inkOfRelation(relation: Relation): Ink | null {
-  switch (relation) {
-    case 'past':
-      return 'past';
-    case 'future':
-      return 'future';
-    case 'self':
-      return 'accent';
-    case 'none':
-    case 'apart':
-      return null;
-  }
+  if (relation === 'self') return 'accent';
+  return relation === 'past' || relation === 'future' ? relation : null;
 }

@@ -1,51 +1,6 @@
 /** The key bindings. The help dialog is generated from the same table. */
 
-export type Command =
-  | 'next'
-  | 'previous'
-  | 'next-at-server'
-  | 'previous-at-server'
-  | 'to-sending'
-  | 'to-arrival'
-  | 'cause'
-  | 'violation'
-  | 'next-disagreement'
-  | 'previous-disagreement'
-  | 'zoom-in'
-  | 'zoom-out'
-  | 'pan-up'
-  | 'pan-down'
-  | 'zoom-to-fit'
-  | 'zoom-back'
-  | 'what-if'
-  | 'parent'
-  | 'next-role'
-  | 'previous-role'
-  | 'next-term'
-  | 'previous-term'
-  | 'next-match'
-  | 'previous-match'
-  | 'page-down'
-  | 'page-up'
-  | 'first'
-  | 'last'
-  | 'go-to'
-  | 'filter'
-  | 'causes'
-  | 'next-tab'
-  | 'outcome'
-  | 'details'
-  | 'theme'
-  | 'help'
-  | 'escape';
-
-interface Binding {
-  readonly keys: readonly string[];
-  readonly command: Command;
-  readonly meaning: string;
-}
-
-export const BINDINGS: readonly Binding[] = [
+export const BINDINGS = [
   { keys: ['j', 'ArrowDown', 'ArrowRight'], command: 'next', meaning: 'next event' },
   { keys: ['k', 'ArrowUp', 'ArrowLeft'], command: 'previous', meaning: 'previous event' },
   { keys: ['.'], command: 'next-at-server', meaning: 'next event of the selected server' },
@@ -95,7 +50,9 @@ export const BINDINGS: readonly Binding[] = [
   { keys: ['o'], command: 'theme', meaning: 'light or dark' },
   { keys: ['?'], command: 'help', meaning: 'this help' },
   { keys: ['Escape'], command: 'escape', meaning: 'close, or clear the selection' },
-];
+] as const;
+
+export type Command = (typeof BINDINGS)[number]['command'];
 
 const COMMANDS: ReadonlyMap<string, Command> = new Map(
   BINDINGS.flatMap(({ keys, command }) => keys.map((key) => [key, command] as const)),

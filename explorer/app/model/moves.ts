@@ -1,7 +1,7 @@
 /** Navigation through a run. Each move returns the new position, or null if there is none. */
 import type { RunData } from '../../data/run-data.ts';
 import type { Lanes } from './lanes.ts';
-import { includes, lastBelow, nextAbove } from './search.ts';
+import { includes, lastBelow, nextAbove, countBelow } from './search.ts';
 import { violationPosition } from './view.ts';
 import { START } from './view.ts';
 
@@ -102,17 +102,5 @@ export function parseGoTo(run: RunData, text: string): number | null {
   }
   const time = /^\s*(\d+(?:\.\d+)?)\s*(s|ms)\s*$/.exec(text);
   if (time === null || run.timedFrom === run.length) return null;
-  return eventsBy(run, Number(time[1]) * (time[2] === 's' ? 1_000_000 : 1_000));
-}
-
-/** Returns the number of events up to and including `timeUs`. */
-function eventsBy(run: RunData, timeUs: number): number {
-  let low = 0;
-  let high = run.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (run.event(middle).timeUs <= timeUs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBelow(run.times, Math.floor(Number(time[1]) * (time[2] === 's' ? 1e6 : 1e3)) + 1);
 }

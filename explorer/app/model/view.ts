@@ -121,19 +121,19 @@ export function printHash(view: View): string {
 /** Parses a URL fragment. Invalid fields are ignored, because users edit links. */
 export function parseHash(hash: string): Partial<View> {
   const view: { -readonly [K in keyof View]?: View[K] } = {};
-  for (const part of hash.replace(/^#/, '').split('&')) {
-    const [key, value] = splitOnce(part);
+  // In a filter, a plus sign is not a space.
+  for (const [key, value] of new URLSearchParams(hash.replace(/^#/, '').replaceAll('+', '%2B'))) {
     const number = /^n?\d{1,9}$/.test(value) ? Number(value.replace('n', '')) : null;
     if (key === 'event' && value === START) view.at = 0;
     else if (key === 'event' && number !== null) view.at = number + 1;
     else if (key === 'sel' && number !== null) view.server = number;
     else if (key === 'msg' && number !== null) view.message = number;
-    else if (key === 'f') view.filter = decoded(value);
+    else if (key === 'f') view.filter = value;
     else if (key === 'tab' && isTab(value)) view.tab = value;
     else if (key === 'causes') view.causes = value === '1';
     else if (key === 'index' && number !== null) view.index = number;
     else if (key === 'range') view.range = rangeIn(value);
-    else if (key === 'br') view.branch = decoded(value);
+    else if (key === 'br') view.branch = value;
   }
   return view;
 }
@@ -141,19 +141,6 @@ export function parseHash(hash: string): Partial<View> {
 function rangeIn(value: string): View['range'] {
   const [, first, last] = /^(\d{1,9})-(\d{1,9})$/.exec(value) ?? [];
   return Number(first) <= Number(last) ? [Number(first), Number(last)] : null;
-}
-
-function splitOnce(part: string): [string, string] {
-  const place = part.indexOf('=');
-  return place < 0 ? [part, ''] : [part.slice(0, place), part.slice(place + 1)];
-}
-
-function decoded(value: string): string {
-  try {
-    return decodeURIComponent(value);
-  } catch {
-    return value;
-  }
 }
 
 function isTab(value: string): value is Tab {

@@ -62,7 +62,7 @@ function objectOf(value: object, depth: number): Plain {
     };
   }
   if (isSet(value)) return { '#set': sorted(Array.from(value, (a) => plainOf(a, depth))) };
-  const keys = Object.keys(value).sort(byCodeUnits);
+  const keys = Object.keys(value).sort();
   const field = (key: string): Plain =>
     plainOf((value as Readonly<Record<string, unknown>>)[key], depth);
   const isSimple =
@@ -75,11 +75,6 @@ function objectOf(value: object, depth: number): Plain {
 function sorted(items: readonly Plain[]): Plain[] {
   return items
     .map((item) => ({ item, text: JSON.stringify(item) }))
-    .sort((a, b) => byCodeUnits(a.text, b.text))
+    .sort((a, b) => (a.text < b.text ? -1 : Number(a.text > b.text)))
     .map(({ item }) => item);
-}
-
-/** A locale-independent order. */
-function byCodeUnits(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

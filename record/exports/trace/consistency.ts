@@ -16,7 +16,7 @@ import type {
 import { sameValue } from './value-json.ts';
 
 /** Creates the error for a field of the current line. */
-type Failure = (path: string, found: unknown, expected: string) => RaftSimError;
+export type Failure = (path: string, found: unknown, expected: string) => RaftSimError;
 
 /** Must be given the lines in order. Each method throws the error that `fail` creates. */
 export class TraceChecks {

@@ -9,6 +9,7 @@ import { int, MAX_PEERS, oneOf } from '../../../sim/schedule/file/fields.ts';
 import { longList } from '../../../sim/schedule/file/list.ts';
 import { powerLoss } from '../../../sim/schedule/file/schema.ts';
 import { EFFECTS } from './trace.ts';
+import { EVENT_KINDS } from '../../predicates/facts.ts';
 
 const MAX_EVENTS = 10_000_000;
 
@@ -95,29 +96,10 @@ export const keyframeSchema = z.strictObject({
   digest: hash,
 });
 
-const NAMES = [
-  'deliver',
-  'timer',
-  'persisted',
-  'refused',
-  'applied',
-  'snapshot',
-  'propose',
-  'ask',
-  'crash',
-  'restart',
-  'disconnect',
-  'sendFailed',
-  'client',
-  'fault',
-  'heal',
-  'note',
-] as const;
-
 export const eventSchema = z.strictObject({
   event: position,
   t: us,
-  k: oneOf(NAMES),
+  k: oneOf(EVENT_KINDS),
   at: place,
   from: node.optional(),
   m: number.optional(),

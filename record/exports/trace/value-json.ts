@@ -8,9 +8,6 @@ import { loadValue, storeValue } from '../../../lib/values/stored-value.ts';
 import { exactKey } from '../../../lib/values/value-text.ts';
 import { isCode, isMap, isObject, isSet, tagOf } from '../../../lib/values/values.ts';
 
-declare function btoa(bytes: string): string;
-declare function atob(base64: string): string;
-
 /** Encodes any value. `known` caches the texts of objects, which must not change while it is in use. */
 export function jsonOf(value: unknown, known?: WeakMap<object, string>): string {
   const write = (part: unknown): string => {
@@ -59,7 +56,7 @@ function base64Chunks(bytes: Uint8Array): string[] {
     hash = ((hash << 2) + Math.imul(bytes[end - 1]! + 1, 0x9e3779b1)) | 0;
     const isBoundary = hash >>> 26 === 0 && end - start >= CHUNK_BYTES.min;
     if (!isBoundary && end - start < CHUNK_BYTES.max && end < bytes.length) continue;
-    chunks.push(btoa(Reflect.apply(String.fromCharCode, null, bytes.subarray(start, end))));
+    chunks.push(bytes.subarray(start, end).toBase64());
     start = end;
   }
   return chunks;
@@ -83,9 +80,13 @@ function revive(json: unknown): unknown {
   const items = revive(json.items) as never[];
   if (isMap(value)) return new Map(items);
   if (isSet(value)) return new Set(items);
-  const text = items.map((chunk) => atob(chunk)).join('');
-  const bytes = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
+  const chunks = items.map((chunk) => Uint8Array.fromBase64(chunk));
+  const bytes = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const chunk of chunks) {
+    bytes.set(chunk, at);
+    at += chunk.length;
+  }
   // The empty value says whether the bytes are a Buffer.
   return ((value as Uint8Array).constructor as Uint8ArrayConstructor).from(bytes);
 }

@@ -267,10 +267,9 @@ class StoredServer {
     const index = Number(key);
     const pair = Array.isArray(value) ? (value as readonly unknown[]) : null;
     if (field === 'log') {
-      const history = this.entries.get(index) ?? [];
+      const history = this.entries.getOrInsert(index, []);
       this.length += Number(pair !== null) - Number(history.at(-1)?.[1] !== undefined);
       history.push([++this.revision, pair === null ? undefined : entryOf(pair)]);
-      this.entries.set(index, history);
     } else if (field === 'progress') {
       const next = pair && { matchIndex: Number(pair[0]), nextIndex: Number(pair[1]) };
       this.progress = Array.from({ length: MAX_PEERS + 1 }, (_, id) =>
