@@ -5,7 +5,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { AnyInput, Peer } from '../../contract/index.ts';
 import { wasmPeer } from '../../host/index.ts';
 import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
-import { configured, sendingWithHeartbeats } from '../../scenarios/bugs/planting.ts';
+import { configured } from '../../scenarios/bugs/planting.ts';
 import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import { logShipping } from '../../test/log-shipping-peer.ts';
 import { dicing } from '../../test/peers/dicing.ts';
@@ -32,6 +32,7 @@ import {
 } from './index.ts';
 import { conformanceCases } from './cases.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { sendingWithHeartbeats } from '../../scenarios/bugs/testing/lab-bugs.ts';
 
 /** Every feature of a modern Raft, on a network that loses individual messages. */
 const modern: typeof modernRaft = { ...modernRaft, inputs: ['read', 'transfer', 'reconfigure'] };

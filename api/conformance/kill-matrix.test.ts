@@ -1,11 +1,12 @@
 /** The suite can fail: each planted bug fails a case, and each case fails for some bug. */
 import { expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
-import { CATALOGUE } from '../../scenarios/bugs/index.ts';
 import { leading } from '../../test/tier.ts';
 import { conformanceCases } from './cases.ts';
 import { MISTAKES } from './testing.ts';
 import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
+import { LAB_ONLY_BUGS } from '../../scenarios/bugs/testing/lab-bugs.ts';
 
 /**
  * For each planted bug, the cases that are designed to catch it. Most bugs fail other cases too.
@@ -279,6 +280,7 @@ const ALLOWED: Readonly<Record<string, string>> = {
   'snapshot-erased': "it erases the bytes of the lab's snapshots, which are data here",
 };
 
+const CATALOGUE = [...PLANTED_BUGS, ...LAB_ONLY_BUGS];
 const planted = Object.fromEntries(CATALOGUE.map(({ name, peer }) => [name, peer]));
 /** Uses a network that loses individual messages, on which most cases can run. */
 const peers = Object.fromEntries(

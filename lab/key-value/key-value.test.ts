@@ -2,13 +2,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { optionalCheckNames } from '../../sim/check/invariants/rules.ts';
 import { raft } from '../../raft/index.ts';
-import { CATALOGUE } from '../../scenarios/bugs/index.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { make } from '../examples/complete/raft.ts';
 import makeFigure2 from '../examples/figure-2-raft.ts';
 import { runLab, runLabClass } from '../run.ts';
 import { KEY_VALUE_TESTS, labTestNamed } from '../suite/index.ts';
 import { ciTest } from '../../test/tiered-test.ts';
+import { LAB_BUGS } from '../../scenarios/bugs/testing/lab-bugs.ts';
 
 const SEEDS = sized({ check: 1, nightly: 200 });
 
@@ -69,7 +69,7 @@ const FOUND: Readonly<Record<string, string>> = {
 };
 
 ciTest.each(TESTS)('%s finds a planted bug without the invariants', async (name, each) => {
-  const bug = CATALOGUE.find((planted) => planted.name === (FOUND[name] ?? 'index-from-zero'))!;
+  const bug = LAB_BUGS.find((planted) => planted.name === (FOUND[name] ?? 'index-from-zero'))!;
   const peer = bug.lab.peer ?? bug.peer;
   const { report } = await runLab(each, {
     peer,

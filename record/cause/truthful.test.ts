@@ -2,7 +2,6 @@
 import { expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import type { AnyInput, Peer } from '../../contract/peer.ts';
-import { halfQuorum } from '../../scenarios/bugs/elections.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { contractViolation } from '../../sim/check/contract.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
@@ -20,6 +19,7 @@ import { carriesVote, findDeviation } from './deviations.ts';
 import { findOwnIrregularities } from './own-state.ts';
 import { continuationOf } from './rounds.ts';
 import { snapshotIndexOf, Steps } from './steps.ts';
+import { halfQuorum } from '../../scenarios/bugs/testing/lab-bugs.ts';
 
 const { peer } = scenarioNamed('bug-double-vote')!;
 const raft = scenarioNamed('calm')!.peer;

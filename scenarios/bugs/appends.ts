@@ -6,7 +6,7 @@ import {
   type AppendEntries,
   type RaftLog,
 } from '../../raft/index.ts';
-import { rewritingInputs, type CatalogueEntry } from './planting.ts';
+import { rewritingInputs, type PlantedBug } from './planting.ts';
 
 // --- truncates-always ---
 
@@ -56,16 +56,6 @@ function addsEntries(log: RaftLog, request: AppendEntries): boolean {
   return !standardRules.holdsEntry(log, prevLogIndex + entries.length, last.term);
 }
 
-// --- kept-tail ---
-
-/**
- * A follower assumes that any entry at an index matches the leader's, without comparing terms. This
- * violates Log Matching, then State Machine Safety.
- */
-export const keptTail = createRaftPeer({
-  holdsEntry: (log, index) => index <= log.lastIndex,
-});
-
 // --- previous-term-not-compared ---
 
 /**
@@ -111,7 +101,7 @@ export const oldLeaderObeyed = createRaftPeer({ isLeaderCurrent: () => true });
 
 // --- Catalogue ---
 
-export const APPEND_BUGS: readonly CatalogueEntry[] = [
+export const APPEND_BUGS: readonly PlantedBug[] = [
   {
     name: 'truncates-always',
     description: 'a follower truncates its log after every request',
@@ -120,11 +110,6 @@ export const APPEND_BUGS: readonly CatalogueEntry[] = [
     peer: truncatesAlways,
     breaks: 'Committed Never Truncated',
     seeds: 4,
-    lab: {
-      tests: ['TestUnreliableAgree2C', 'TestUnreliableChurn2C'],
-      seeds: 6,
-      properties: ['Committed Never Truncated', 'Commit Durability', 'Acknowledged Kept'],
-    },
   },
   {
     name: 'matching-entry-rewritten',
@@ -145,17 +130,6 @@ export const APPEND_BUGS: readonly CatalogueEntry[] = [
     seeds: 10,
   },
   {
-    name: 'kept-tail',
-    description: 'a follower keeps conflicting entries',
-    source: 'mofa-org/mofa#1151, tikv/raft-rs#428',
-    peer: keptTail,
-    lab: {
-      tests: ['TestFailNoAgree2B', 'TestRejoin2B', 'TestBackup2B', 'TestPersist22C'],
-      seeds: 3,
-      properties: ['Log Matching', 'State Machine Safety'],
-    },
-  },
-  {
     name: 'previous-term-not-compared',
     description: 'the consistency check does not compare terms',
     source: 'Raft §5.3',
@@ -172,11 +146,6 @@ export const APPEND_BUGS: readonly CatalogueEntry[] = [
     peer: uncheckedHeartbeat,
     breaks: 'Effect Ordering',
     seeds: 3,
-    lab: {
-      tests: ['TestUnreliableAgree2C', 'TestFigure8Unreliable2C', 'TestUnreliableChurn2C'],
-      seeds: 1,
-      properties: ['Effect Ordering', 'State Machine Safety'],
-    },
   },
   {
     name: 'commit-to-end-of-log',
@@ -186,11 +155,6 @@ export const APPEND_BUGS: readonly CatalogueEntry[] = [
     peer: commitToEndOfLog,
     breaks: 'State Machine Safety',
     seeds: 25,
-    lab: {
-      tests: ['TestRejoin2B', 'TestPersist22C'],
-      seeds: 5,
-      properties: ['State Machine Safety'],
-    },
   },
   {
     name: 'old-leader-obeyed',

@@ -1,12 +1,7 @@
 /** Planted bugs in proposals and in the commit rule (Raft §5.3, §5.4.2). */
 import { createRaftPeer, raft } from '../../raft/index.ts';
 import { FIGURE_8 } from '../recipes/recipes.ts';
-import {
-  sendingWithHeartbeats,
-  rewriting,
-  type CatalogueEntry,
-  type RaftPeer,
-} from './planting.ts';
+import type { PlantedBug, RaftPeer } from './planting.ts';
 
 // --- commit-by-counting ---
 
@@ -51,16 +46,6 @@ export const upperMedian = createRaftPeer({
   quorumMatchIndex: (ascending) => ascending[ascending.length >> 1]!,
 });
 
-// --- commit-one-short ---
-
-/**
- * The leader of a three-server cluster commits alone, and the next election violates Leader
- * Completeness. (In async-raft the same off-by-one error affected reads.)
- */
-export const commitOneShort = createRaftPeer({
-  quorumMatchIndex: (ascending) => ascending[Math.ceil(ascending.length / 2)]!,
-});
-
 // --- scan-stops-at-old-entry ---
 
 const givingUp = createRaftPeer({ mayCommitByCounting: () => false });
@@ -79,38 +64,9 @@ export const scanStopsAtOldEntry: RaftPeer = {
   },
 };
 
-// --- same-index ---
-
-/**
- * The original bug read the last index outside the lock. Each command overwrites the previous one,
- * although all are reported as accepted. This violates Leader Append-Only.
- */
-export const sameIndex: RaftPeer = {
-  ...raft,
-  step(config, state, input) {
-    const { role, log } = state;
-    if (input.type !== 'propose' || role !== 'leader' || !state.flushPending) {
-      return raft.step(config, state, input);
-    }
-    // An earlier command of this instant is still unsent. Forget it, as a stale read would.
-    const before = { ...state, log: log.truncateAfter(log.lastIndex - 1) };
-    return raft.step(config, before, input);
-  },
-};
-
-// --- index-from-zero ---
-
-/**
- * The service counts from 1, so a caller that waits for the returned index sees another command
- * there, before its own has been applied.
- */
-export const indexFromZero = rewriting(raft, (effect) =>
-  effect.type === 'proposalAccepted' ? [{ ...effect, index: effect.index - 1 }] : [effect],
-);
-
 // --- Catalogue ---
 
-export const COMMITMENT_BUGS: readonly CatalogueEntry[] = [
+export const COMMITMENT_BUGS: readonly PlantedBug[] = [
   {
     name: 'commit-by-counting',
     description: 'old-term entries are committed by replica count',
@@ -120,12 +76,6 @@ export const COMMITMENT_BUGS: readonly CatalogueEntry[] = [
     breaks: 'Commit Own Term',
     seeds: 3,
     recipe: FIGURE_8,
-    lab: {
-      tests: ['TestFigure82C'],
-      seeds: 2,
-      properties: ['Commit Own Term'],
-      peer: sendingWithHeartbeats(commitByCounting),
-    },
   },
   {
     name: 'most-frequent-match',
@@ -147,17 +97,6 @@ export const COMMITMENT_BUGS: readonly CatalogueEntry[] = [
     peers: 4,
   },
   {
-    name: 'commit-one-short',
-    description: 'a majority minus one can commit',
-    source: 'databendlabs/openraft#1802, async-raft/async-raft#143',
-    peer: commitOneShort,
-    lab: {
-      tests: ['TestFollowerFailure2B', 'TestLeaderFailure2B', 'TestFailNoAgree2B'],
-      seeds: 1,
-      properties: ['Commit Durability'],
-    },
-  },
-  {
     name: 'scan-stops-at-old-entry',
     description: 'the commit scan stops at an old-term entry',
     source: 'zhebrak/raftos#30',
@@ -165,23 +104,5 @@ export const COMMITMENT_BUGS: readonly CatalogueEntry[] = [
     peer: scanStopsAtOldEntry,
     breaks: 'Commit Progress',
     seeds: 5,
-  },
-  {
-    name: 'same-index',
-    description: 'concurrent commands get the same index',
-    source: 'eraft-io/eraft#197',
-    peer: sameIndex,
-    lab: {
-      tests: ['TestConcurrentStarts2B', 'TestCount2B'],
-      seeds: 1,
-      properties: ['Log Matching'],
-    },
-  },
-  {
-    name: 'index-from-zero',
-    description: 'a proposal returns a zero-based index',
-    source: 'ktoso/akka-raft#37',
-    peer: indexFromZero,
-    lab: { tests: ['TestBasicAgree2B'], seeds: 1, properties: ['Effect Consistency'] },
   },
 ];

@@ -3,9 +3,8 @@ import { NONE } from '../../contract/peer.ts';
 import { createRaftPeer, raft, type RaftState } from '../../raft/index.ts';
 import { BUSY_FIGURE_8, FIGURE_8_WITH_FAILURES } from '../recipes/recipes.ts';
 import {
-  rewritingInputs,
   configured,
-  type CatalogueEntry,
+  type PlantedBug,
   type RaftInput,
   type RaftPeer,
   type RaftStep,
@@ -35,14 +34,6 @@ export const vectorComparison = createRaftPeer({
     candidate.lastLogTerm >= log.lastTerm && candidate.lastLogIndex >= log.lastIndex,
 });
 
-// --- any-candidate ---
-
-/**
- * A server that missed committed entries is elected and overwrites them, which violates Leader
- * Completeness.
- */
-export const anyCandidate = createRaftPeer({ isLogUpToDate: () => true });
-
 // --- half-a-quorum ---
 
 /**
@@ -51,23 +42,6 @@ export const anyCandidate = createRaftPeer({ isLogUpToDate: () => true });
  * violates Election Safety. Compare `half-quorum`, which rounds down.
  */
 export const halfAQuorum = createRaftPeer({ quorumSize: (peers) => (peers + 1) >> 1 });
-
-// --- half-quorum ---
-
-/**
- * The quorum is half of the servers, rounded down, which is wrong for every size (Tarantool's
- * default quorum was one). Each of three servers elects itself, which violates Leader Completeness.
- * Compare `half-a-quorum`, which rounds up.
- */
-export const halfQuorum = createRaftPeer({ quorumSize: (peers) => peers >> 1 });
-
-// --- one-vote-too-many ---
-
-/**
- * A candidate needs more than n/2 + 1 votes instead of more than n/2. This goes unnoticed while all
- * servers are up. With as many failures as Raft tolerates, no leader is elected.
- */
-export const oneVoteTooMany = createRaftPeer({ quorumSize: (peers) => (peers >> 1) + 2 });
 
 // --- new-term-old-leader ---
 
@@ -105,16 +79,6 @@ function marked(state: RaftState): State {
   return { ...state, loopStillLeads: true };
 }
 
-// --- deaf-leader ---
-
-/**
- * A leader that was partitioned away never steps down when it returns. It also ignores the new
- * leader's entries, so its log never catches up.
- */
-export const deafLeader = rewritingInputs(raft, (input, { role, term }) =>
-  role === 'leader' && input.type === 'message' && input.message.term > term ? null : input,
-);
-
 // --- identical-timeouts ---
 
 /**
@@ -127,7 +91,7 @@ export const identicalTimeouts = configured(raft, ({ electionTimeoutMaxUs }) => 
 
 // --- Catalogue ---
 
-export const ELECTION_BUGS: readonly CatalogueEntry[] = [
+export const ELECTION_BUGS: readonly PlantedBug[] = [
   {
     name: 'length-only-comparison',
     description: 'voters compare log lengths and ignore terms',
@@ -148,17 +112,6 @@ export const ELECTION_BUGS: readonly CatalogueEntry[] = [
     recipe: FIGURE_8_WITH_FAILURES,
   },
   {
-    name: 'any-candidate',
-    description: "voters ignore the candidate's log",
-    source: 'ktoso/akka-raft#30, ktoso/akka-raft#51, jgroups-extras/jgroups-raft#14',
-    peer: anyCandidate,
-    lab: {
-      tests: ['TestPersist22C', 'TestReliableChurn2C', 'TestUnreliableChurn2C'],
-      seeds: 4,
-      properties: ['Election Restriction'],
-    },
-  },
-  {
     name: 'half-a-quorum',
     description: 'the quorum is n/2 rounded up (2 of 4)',
     source: 'hashicorp/raft commits 2f6d47a, 04965cc',
@@ -169,20 +122,6 @@ export const ELECTION_BUGS: readonly CatalogueEntry[] = [
     peers: 4,
   },
   {
-    name: 'half-quorum',
-    description: 'the quorum is n/2 rounded down (1 of 3)',
-    source: 'hashicorp/raft commits 2f6d47a, 04965cc; tarantool/doc#1541',
-    peer: halfQuorum,
-    lab: { tests: ['TestReElection2A'], seeds: 1, properties: ['Elected By Majority'] },
-  },
-  {
-    name: 'one-vote-too-many',
-    description: 'a candidate needs a majority plus one',
-    source: 'chapin666/simple-raft#1',
-    peer: oneVoteTooMany,
-    lab: { tests: ['TestManyElections2A'], seeds: 1, properties: [] },
-  },
-  {
     name: 'new-term-old-leader',
     description: "a deposed leader appends in its successor's term",
     source: 'hashicorp/raft#695, camunda/camunda#5360, eliben/raft#13',
@@ -191,17 +130,6 @@ export const ELECTION_BUGS: readonly CatalogueEntry[] = [
     breaks: 'Log Matching',
     seeds: 30,
     recipe: BUSY_FIGURE_8,
-  },
-  {
-    name: 'deaf-leader',
-    description: 'a leader ignores messages with a higher term',
-    source: 'deventlab/d-engine#39',
-    peer: deafLeader,
-    lab: {
-      tests: ['TestReElection2A', 'TestFailAgree2B', 'TestRejoin2B'],
-      seeds: 5,
-      properties: [],
-    },
   },
   {
     name: 'identical-timeouts',

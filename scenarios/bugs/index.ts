@@ -11,17 +11,17 @@ import { ELECTION_BUGS } from './elections.ts';
 import { LEADERSHIP_BUGS } from './leadership.ts';
 import { MEMBERSHIP_BUGS } from './membership.ts';
 import { PERSISTENCE_BUGS } from './persistence.ts';
-import type { CatalogueEntry, PlantedBug } from './planting.ts';
+import type { PlantedBug } from './planting.ts';
 import { PROGRESS_BUGS } from './progress.ts';
 import { READ_BUGS } from './reads.ts';
 import { SESSION_BUGS } from './sessions.ts';
 import { SNAPSHOT_BUGS } from './snapshots.ts';
 import { VOTE_BUGS } from './votes.ts';
 
-export type { LabBug, PlantedBug } from './planting.ts';
+export type { PlantedBug } from './planting.ts';
 
-/** All planted bugs that need no clock. */
-export const CATALOGUE: readonly CatalogueEntry[] = [
+/** All planted bugs that need no clock. The invariants must find them. */
+export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...VOTE_BUGS,
   ...ELECTION_BUGS,
   ...APPEND_BUGS,
@@ -34,6 +34,3 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   ...READ_BUGS,
   ...SESSION_BUGS,
 ];
-
-/** The bugs that the invariants must find. */
-export const PLANTED_BUGS: readonly PlantedBug[] = CATALOGUE.filter((bug) => 'breaks' in bug);

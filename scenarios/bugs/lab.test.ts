@@ -5,10 +5,10 @@ import { runLab, type LabRun } from '../../lab/run.ts';
 import { LAB_TESTS, labTestNamed } from '../../lab/suite/index.ts';
 import { raft } from '../../raft/index.ts';
 import type { Peer } from '../../contract/peer.ts';
-import { CATALOGUE, type LabBug } from './index.ts';
-import { sendingWithHeartbeats } from './planting.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
+import { LAB_BUGS, LAB_ONLY_BUGS, sendingWithHeartbeats, type LabBug } from './testing/lab-bugs.ts';
+import { PLANTED_BUGS } from './index.ts';
 
 /** One run, checked by the harness alone. */
 function judgedByLab(name: string, low: number, peer: Peer): Promise<LabRun> {
@@ -37,8 +37,6 @@ async function firstFailure(
   return { low: 0, run: undefined };
 }
 
-const LAB_BUGS = CATALOGUE.filter(({ lab }) => lab !== undefined) as readonly LabBug[];
-
 const pairs = LAB_BUGS.flatMap(({ name: planted, peer, lab }) =>
   lab.tests.map((name) => ({ planted, test: name, peer: lab.peer ?? peer, lab })),
 );
@@ -49,7 +47,8 @@ test.each(LAB_TESTS)('$name catches a bug', ({ name }) => {
 });
 
 test('bugs have unique names and refer to existing tests', () => {
-  expect(new Set(CATALOGUE.map(({ name }) => name)).size).toBe(CATALOGUE.length);
+  const all = [...PLANTED_BUGS, ...LAB_ONLY_BUGS];
+  expect(new Set(all.map(({ name }) => name)).size).toBe(all.length);
   expect(pairs.filter((pair) => labTestNamed(pair.test) === undefined)).toEqual([]);
   expect(LAB_BUGS.filter(({ lab }) => lab.tests.length === 0)).toEqual([]);
 });

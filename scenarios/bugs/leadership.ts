@@ -5,7 +5,7 @@ import { createModernRaftPeer, modernRaft, standardRules } from '../../raft/inde
 import { isMember } from '../../raft/log/configuration.ts';
 import { requestVoteReply } from '../../raft/messages/messages.ts';
 import { BARE_MAJORITIES, FEW_VOTERS, LAST_MOMENT_OPERATIONS } from '../recipes/recipes.ts';
-import { rewritingInputs, type CatalogueEntry } from './planting.ts';
+import { rewritingInputs, type PlantedBug } from './planting.ts';
 
 // --- pre-vote-counted ---
 
@@ -102,7 +102,7 @@ export const outgoingVoterAbstains: typeof modernRaft = {
 
 // --- Catalogue ---
 
-export const LEADERSHIP_BUGS: readonly CatalogueEntry[] = [
+export const LEADERSHIP_BUGS: readonly PlantedBug[] = [
   {
     name: 'pre-vote-counted',
     description: 'a granted pre-vote counts as a vote',

@@ -3,7 +3,7 @@ import type { Configuration, PeerId } from '../../contract/index.ts';
 import { createModernRaftPeer } from '../../raft/index.ts';
 import { configurationAt, isVoter } from '../../raft/log/configuration.ts';
 import { LAST_MOMENT_OPERATIONS } from '../recipes/recipes.ts';
-import type { CatalogueEntry } from './planting.ts';
+import type { PlantedBug } from './planting.ts';
 
 // --- change-before-own-commit ---
 
@@ -151,7 +151,7 @@ export const removedServerHeeded = createModernRaftPeer({ ignoresCandidate: () =
 
 // --- Catalogue ---
 
-export const MEMBERSHIP_BUGS: readonly CatalogueEntry[] = [
+export const MEMBERSHIP_BUGS: readonly PlantedBug[] = [
   {
     name: 'change-before-own-commit',
     description: 'a leader reconfigures before its first commit',

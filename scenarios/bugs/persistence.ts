@@ -1,14 +1,7 @@
 /** Planted bugs in persistence and recovery (Raft figure 2). */
-import { NONE, type Snapshot } from '../../contract/peer.ts';
-import { writeEntries, writeCompaction } from '../../raft/core/persistence.ts';
+import { NONE } from '../../contract/peer.ts';
 import { createRaftPeer, raft, standardRules } from '../../raft/index.ts';
-import {
-  rewriting,
-  withoutTail,
-  alsoWriting,
-  type CatalogueEntry,
-  type RaftPeer,
-} from './planting.ts';
+import { rewriting, withoutTail, type PlantedBug, type RaftPeer } from './planting.ts';
 
 // --- forgotten-vote ---
 
@@ -109,103 +102,9 @@ export const wipedDisk: RaftPeer = {
   },
 };
 
-// --- log-forgotten ---
-
-/**
- * A restarted server has only its snapshot and has forgotten what it acknowledged. This violates
- * Leader Completeness as soon as it votes.
- */
-export const logForgotten: RaftPeer = {
-  ...raft,
-  init(config, durable) {
-    const result = raft.init(config, durable);
-    if (durable.entries.length === 0) return result;
-    return withoutTail(config, result, result.state.log.snapshotIndex);
-  },
-};
-
-// --- term-forgotten ---
-
-/**
- * Only the log is persisted. Restarted servers elect a leader in a term that was already used, and
- * its entries are later overwritten by older ones. This violates Leader Completeness.
- */
-export const termForgotten: RaftPeer = {
-  ...raft,
-  init: (config, durable) => raft.init(config, { ...durable, term: 0, votedFor: NONE }),
-};
-
-// --- tail-misplaced ---
-
-/**
- * A server that restarts with a snapshot places the following entries one index too low and loses
- * the first. This violates Log Matching. Persistence tests without snapshots pass.
- */
-export const tailMisplaced: RaftPeer = {
-  ...raft,
-  init(config, durable) {
-    const result = raft.init(config, durable);
-    const { snapshot, entries } = durable;
-    if (snapshot === null) return result;
-    return alsoWriting(config, result, (turn) =>
-      writeEntries(turn, snapshot.index, entries.slice(1)),
-    );
-  },
-};
-
-// --- snapshot-erased ---
-
-const ERASED = new Uint8Array();
-
-/**
- * A restarted server does not load its snapshot, so its next write replaces the snapshot with an
- * empty one. The first restart succeeds; the second finds a log whose prefix is gone. The lab added
- * a test for this in 2023, when its persister began to store state and snapshot together.
- */
-export const snapshotErased: RaftPeer = {
-  ...raft,
-  init(config, durable) {
-    const { snapshot } = durable;
-    if (snapshot === null) return raft.init(config, durable);
-    const data = Object.assign({}, snapshot.data, { content: ERASED });
-    return raft.init(config, { ...durable, snapshot: { ...snapshot, data } });
-  },
-  step(config, state, input) {
-    const result = raft.step(config, state, input);
-    const { snapshot } = result.state;
-    const stores = result.effects.some(({ type }) => type === 'appendEntries');
-    if (!stores || snapshot === null || !isErased(snapshot)) return result;
-    return alsoWriting(config, result, (turn) => writeCompaction(turn, snapshot));
-  },
-};
-
-function isErased({ data }: Snapshot): boolean {
-  return typeof data === 'object' && data !== null && 'content' in data && data.content === ERASED;
-}
-
-// --- replays-all ---
-
-/**
- * A restarted server applies its whole log. The tail may exist only on that server, so this
- * violates State Machine Safety.
- */
-export const replaysAll: RaftPeer = {
-  ...raft,
-  init(config, durable) {
-    const { state, effects } = raft.init(config, durable);
-    const { entries } = durable;
-    if (entries.length === 0) return { state, effects };
-    const first = state.commitIndex + 1;
-    return {
-      state: { ...state, commitIndex: state.log.lastIndex },
-      effects: [...effects, { type: 'apply', first, entries }],
-    };
-  },
-};
-
 // --- Catalogue ---
 
-export const PERSISTENCE_BUGS: readonly CatalogueEntry[] = [
+export const PERSISTENCE_BUGS: readonly PlantedBug[] = [
   {
     name: 'forgotten-vote',
     description: 'the vote is not written to disk',
@@ -259,11 +158,6 @@ export const PERSISTENCE_BUGS: readonly CatalogueEntry[] = [
     peer: tailForgotten,
     breaks: 'Restart Truth',
     seeds: 10,
-    lab: {
-      tests: ['TestPersist32C', 'TestSnapshotAllCrash2D'],
-      seeds: 1,
-      properties: ['Restart Truth'],
-    },
   },
   {
     name: 'wiped-disk',
@@ -273,52 +167,5 @@ export const PERSISTENCE_BUGS: readonly CatalogueEntry[] = [
     peer: wipedDisk,
     breaks: 'Restart Truth',
     seeds: 10,
-  },
-  {
-    name: 'log-forgotten',
-    description: 'the log is kept in memory only',
-    source: 'databendlabs/openraft#1535, KanishJebaMathewM/Truxify#10679',
-    peer: logForgotten,
-    lab: {
-      tests: ['TestPersist12C', 'TestPersist22C', 'TestPersist32C', 'TestSnapshotAllCrash2D'],
-      seeds: 1,
-      properties: ['Restart Truth'],
-    },
-  },
-  {
-    name: 'term-forgotten',
-    description: 'term and vote are kept in memory only',
-    source: 'bakwc/PySyncObj#201, camunda/camunda#19290, wenweihu86/raft-java#57',
-    peer: termForgotten,
-    lab: { tests: ['TestPersist22C'], seeds: 1, properties: ['Restart Truth'] },
-  },
-  {
-    name: 'tail-misplaced',
-    description: 'recovery shifts the log after a snapshot by one',
-    source: 'canonical/raft#149, redpanda-data/redpanda#1990',
-    peer: tailMisplaced,
-    lab: {
-      tests: [
-        'TestSnapshotInstallCrash2D',
-        'TestSnapshotInstallUnCrash2D',
-        'TestSnapshotAllCrash2D',
-      ],
-      seeds: 2,
-      properties: ['Restart Truth'],
-    },
-  },
-  {
-    name: 'snapshot-erased',
-    description: 'the next write after a restart erases the snapshot',
-    source: "MIT's 6.5840 lab of 2023, fluree/raft#6",
-    peer: snapshotErased,
-    lab: { tests: ['TestSnapshotInit2D'], seeds: 1, properties: [] },
-  },
-  {
-    name: 'replays-all',
-    description: 'a restart applies uncommitted entries',
-    source: 'goraft/raft#69',
-    peer: replaysAll,
-    lab: { tests: ['TestFigure82C'], seeds: 2, properties: ['State Machine Safety'] },
   },
 ];

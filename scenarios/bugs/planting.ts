@@ -3,20 +3,16 @@ import type { Peer, Effect, Input, PeerConfig, StepResult } from '../../contract
 import { writeEntries } from '../../raft/core/persistence.ts';
 import { beginTurn, type Turn } from '../../raft/core/turn.ts';
 import { standardRules, type raft, type RaftMessage, type RaftState } from '../../raft/index.ts';
-import { FLUSH_TIMER } from '../../raft/core/timers.ts';
 import type { Recipe } from '../recipes/recipes.ts';
 
-interface BugInfo {
+/** A bug that the invariants find in its scenario, which is named `bug-NAME`. */
+export interface PlantedBug {
   readonly name: string;
   /** What the servers do wrong, in one line. */
   readonly description: string;
   /** The project that had the bug, or the text that warns about it. */
   readonly source: string;
   readonly peer: Peer;
-}
-
-/** A bug that the invariants find in its scenario, which is named `bug-NAME`. */
-export interface PlantedBug extends BugInfo {
   /** The protocol rule that it breaks, with a citation. */
   readonly rule: string;
   /**
@@ -32,32 +28,6 @@ export interface PlantedBug extends BugInfo {
   readonly recipe?: Recipe;
   /** A fixed number of servers, for a bug that other cluster sizes do not expose. */
   readonly peers?: number;
-  /** The lab tests that are known to find it. */
-  readonly lab?: LabFinding;
-}
-
-/**
- * A bug for the lab tests only, because it violates no invariant or a subtler variant is planted
- * for the simulator.
- */
-export interface LabBug extends BugInfo {
-  readonly lab: LabFinding;
-}
-
-export type CatalogueEntry = PlantedBug | LabBug;
-
-/** The 6.824 lab tests whose own checks fail because of a bug. */
-export interface LabFinding {
-  /** The tests that target this kind of bug. Others may fail too. */
-  readonly tests: readonly `Test${string}2${'A' | 'B' | 'C' | 'D'}`[];
-  /**
-   * Any this many consecutive seeds include one with which the test fails (measured over 60 seeds).
-   */
-  readonly seeds: number;
-  /** The invariants, if any, that are violated in the same runs no later than the test fails. */
-  readonly properties: readonly string[];
-  /** A variant of the peer for the lab, if its network rarely exposes the bug otherwise. */
-  readonly peer?: Peer;
 }
 
 export type RaftPeer = typeof raft;
@@ -110,16 +80,6 @@ export function rewriting(
       return { state, effects: effects.flatMap((effect) => rewritten(effect, before, input)) };
     },
   };
-}
-
-/**
- * Wraps `peer` so that new entries wait until the next heartbeat is answered. This is not a bug; it
- * widens the window for other bugs.
- */
-export function sendingWithHeartbeats(peer: RaftPeer): RaftPeer {
-  return rewriting(peer, (effect) =>
-    effect.type === 'setTimer' && effect.timer === FLUSH_TIMER ? [] : effect,
-  );
 }
 
 /** Extends a step to truncate the log after index `after`, in memory and on disk. */

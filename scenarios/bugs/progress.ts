@@ -1,13 +1,7 @@
 /** Planted bugs in how leaders track followers and what they send them (Raft §5.3). */
 import { raft, createRaftPeer } from '../../raft/index.ts';
 import { LATE_FIGURE_8 } from '../recipes/recipes.ts';
-import {
-  rewritingInputs,
-  rewriting,
-  configured,
-  type CatalogueEntry,
-  type RaftPeer,
-} from './planting.ts';
+import { rewritingInputs, type PlantedBug, type RaftPeer } from './planting.ts';
 
 // --- match-from-own-log ---
 
@@ -90,70 +84,9 @@ export const hintNeverGoesBack = rewritingInputs(raft, (input) =>
     : input,
 );
 
-// --- no-retreat ---
-
-/**
- * A follower that missed entries never receives them. It does not start an election either, because
- * it keeps hearing from the leader.
- */
-export const noRetreat = rewritingInputs(raft, (input) =>
-  input.type === 'message' &&
-  input.message.type === 'AppendEntriesReply' &&
-  input.message.rejectedIndex > 0
-    ? null
-    : input,
-);
-
-// --- slow-backtracking ---
-
-const oneByOne = createRaftPeer({ nextIndexAfterConflict: (_log, reply) => reply.rejectedIndex });
-
-const withHeartbeats = rewriting(oneByOne, (effect, _before, input) =>
-  input.type === 'message' &&
-  input.message.type === 'AppendEntriesReply' &&
-  input.message.rejectedIndex > 0 &&
-  effect.type === 'send'
-    ? []
-    : [effect],
-);
-
-/**
- * With five heartbeats per second, a follower that differs in many entries takes so long to catch
- * up that the cluster appears to be down (hashicorp/raft took ten seconds per step). No invariant
- * is violated.
- */
-export const slowBacktracking = configured(withHeartbeats, () => ({ heartbeatUs: 200_000 }));
-
-// --- entry-by-entry ---
-
-/**
- * No invariant is violated. Reordering makes it expensive: a message that arrives early is
- * rejected, and each rejection makes the leader resend all later entries.
- */
-export const entryByEntry = configured(raft, () => ({ maxEntriesPerMessage: 1 }));
-
-// --- sent-twice ---
-
-/**
- * The usual cause is two independent replication paths, one triggered by proposals and one by a
- * timer. Followers ignore duplicates, so no invariant is violated, but traffic doubles.
- */
-export const sentTwice = rewriting(raft, (effect) =>
-  effect.type === 'send' &&
-  effect.message.type === 'AppendEntries' &&
-  effect.message.entries.length > 0
-    ? [effect, effect]
-    : [effect],
-);
-
-// --- hasty-heartbeats ---
-
-/** The MIT 6.824 lab allows ten per second. This violates only Economy After Heal. */
-export const hastyHeartbeats = configured(raft, () => ({ heartbeatUs: 10_000 }));
-
 // --- Catalogue ---
 
-export const PROGRESS_BUGS: readonly CatalogueEntry[] = [
+export const PROGRESS_BUGS: readonly PlantedBug[] = [
   {
     name: 'match-from-own-log',
     description: "an acknowledgement covers the leader's whole log",
@@ -162,11 +95,6 @@ export const PROGRESS_BUGS: readonly CatalogueEntry[] = [
     peer: matchFromOwnLog,
     breaks: 'Match Truth',
     seeds: 3,
-    lab: {
-      tests: ['TestRejoin2B', 'TestUnreliableAgree2C', 'TestFigure8Unreliable2C'],
-      seeds: 3,
-      properties: ['Match Truth'],
-    },
   },
   {
     name: 'match-goes-back',
@@ -204,44 +132,5 @@ export const PROGRESS_BUGS: readonly CatalogueEntry[] = [
     peer: hintNeverGoesBack,
     breaks: 'Liveness After Heal',
     seeds: 25,
-  },
-  {
-    name: 'no-retreat',
-    description: 'a rejected request is retried at the same index',
-    source: 'cloud-software-foundation/c5#47, Hoverbear/old-raft-rs#97',
-    peer: noRetreat,
-    lab: { tests: ['TestFailAgree2B', 'TestUnreliableAgree2C'], seeds: 1, properties: [] },
-  },
-  {
-    name: 'slow-backtracking',
-    description: 'the leader backs up one entry per heartbeat',
-    source: 'hashicorp/raft#73, etcd-io/etcd#2002',
-    peer: slowBacktracking,
-    lab: {
-      tests: ['TestBackup2B', 'TestUnreliableAgree2C', 'TestFigure8Unreliable2C'],
-      seeds: 1,
-      properties: [],
-    },
-  },
-  {
-    name: 'entry-by-entry',
-    description: 'every entry is sent in a separate message',
-    source: 'jgroups-extras/jgroups-raft#116, qdrant/qdrant#1519',
-    peer: entryByEntry,
-    lab: { tests: ['TestCount2B'], seeds: 1, properties: [] },
-  },
-  {
-    name: 'sent-twice',
-    description: 'entries are sent twice',
-    source: 'deventlab/d-engine#48',
-    peer: sentTwice,
-    lab: { tests: ['TestRPCBytes2B'], seeds: 1, properties: [] },
-  },
-  {
-    name: 'hasty-heartbeats',
-    description: 'a leader sends 100 heartbeats per second',
-    source: "handout of MIT's 6.824 lab, willemt/raft#88",
-    peer: hastyHeartbeats,
-    lab: { tests: ['TestCount2B'], seeds: 1, properties: [] },
   },
 ];

@@ -2,7 +2,7 @@
 import { majorityOf } from '../../contract/index.ts';
 import { createModernRaftPeer, modernRaft, type ModernRaftPeer } from '../../raft/index.ts';
 import { MINORITIES, EARLY_SUCCESSORS } from '../recipes/recipes.ts';
-import { rewritingInputs, type CatalogueEntry } from './planting.ts';
+import { rewritingInputs, type PlantedBug } from './planting.ts';
 
 /** Enables lease reads in every run, because lease bugs cannot show without them. */
 export function leasing(peer: ModernRaftPeer): ModernRaftPeer {
@@ -130,7 +130,7 @@ export const leaseUntilStepDown = rewritingInputs(leasing(modernRaft), (input, {
 
 // --- Catalogue ---
 
-export const READ_BUGS: readonly CatalogueEntry[] = [
+export const READ_BUGS: readonly PlantedBug[] = [
   {
     name: 'unconfirmed-read',
     description: 'a leader serves reads without a quorum check',

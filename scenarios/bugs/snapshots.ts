@@ -2,13 +2,7 @@
 import { writeEntries } from '../../raft/core/persistence.ts';
 import { createRaftPeer, raft, standardRules } from '../../raft/index.ts';
 import { COMPACTION } from '../recipes/recipes.ts';
-import {
-  withoutTail,
-  alsoWriting,
-  rewriting,
-  type CatalogueEntry,
-  type RaftPeer,
-} from './planting.ts';
+import { withoutTail, alsoWriting, type PlantedBug, type RaftPeer } from './planting.ts';
 
 // --- snapshot-past-applied ---
 
@@ -96,30 +90,6 @@ export const staleSnapshotInstalled: RaftPeer = {
   },
 };
 
-// --- late-snapshot ---
-
-const replacingLog = createRaftPeer({ isSnapshotStale: () => false, keepsSuffix: () => false });
-
-const sendingTwice = rewriting(replacingLog, (effect) =>
-  effect.type === 'send' && effect.message.type === 'InstallSnapshot' ? [effect, effect] : [effect],
-);
-
-/**
- * A late snapshot truncates the log to the snapshot's last index, while the service keeps its
- * state. Leaders send each snapshot twice so that late ones occur. The follower loses the entries
- * that it has acknowledged since, and the leader never resends them.
- */
-export const lateSnapshot: RaftPeer = {
-  ...sendingTwice,
-  step(config, before, input) {
-    const { state, effects } = sendingTwice.step(config, before, input);
-    if (!effects.some(({ type }) => type === 'applySnapshot')) return { state, effects };
-    const commitIndex = Math.max(before.commitIndex, state.commitIndex);
-    // The disk keeps the entries after a matching snapshot unless they are truncated explicitly.
-    return withoutTail(config, { state: { ...state, commitIndex }, effects }, state.log.lastIndex);
-  },
-};
-
 // --- entries-in-place-of-snapshot ---
 
 /**
@@ -182,14 +152,9 @@ export const termFromSnapshot: RaftPeer = {
  */
 export const snapshotAwaitedForEver = createRaftPeer({ resendsSnapshot: () => false });
 
-// --- never-compacts ---
-
-/** No invariant is violated, but the log grows until the disk is full. */
-export const neverCompacts = createRaftPeer({ mayCompactTo: () => false });
-
 // --- Catalogue ---
 
-export const SNAPSHOT_BUGS: readonly CatalogueEntry[] = [
+export const SNAPSHOT_BUGS: readonly PlantedBug[] = [
   {
     name: 'snapshot-past-applied',
     description: 'a snapshot covers unapplied entries',
@@ -230,21 +195,6 @@ export const SNAPSHOT_BUGS: readonly CatalogueEntry[] = [
     recipe: COMPACTION,
   },
   {
-    name: 'late-snapshot',
-    description: 'a duplicated snapshot replaces the whole log',
-    source: 'etcd-io/etcd#1763; Raft figure 13, rule 6',
-    peer: lateSnapshot,
-    lab: {
-      tests: [
-        'TestSnapshotInstall2D',
-        'TestSnapshotInstallUnreliable2D',
-        'TestSnapshotInstallUnCrash2D',
-      ],
-      seeds: 3,
-      properties: ['Committed Never Truncated'],
-    },
-  },
-  {
     name: 'entries-in-place-of-snapshot',
     description: 'a leader sends entries when a snapshot is needed',
     source: 'willemt/raft#118, RedisLabs/raft#47',
@@ -280,21 +230,5 @@ export const SNAPSHOT_BUGS: readonly CatalogueEntry[] = [
     peer: snapshotAwaitedForEver,
     breaks: 'Liveness After Heal',
     seeds: 40,
-    lab: {
-      tests: [
-        'TestSnapshotInstall2D',
-        'TestSnapshotInstallUnreliable2D',
-        'TestSnapshotInstallUnCrash2D',
-      ],
-      seeds: 1,
-      properties: [],
-    },
-  },
-  {
-    name: 'never-compacts',
-    description: 'the log is not compacted after a snapshot',
-    source: 'openbao/openbao#3342, matrixarkai/TemporalStore#104',
-    peer: neverCompacts,
-    lab: { tests: ['TestSnapshotBasic2D'], seeds: 1, properties: [] },
   },
 ];

@@ -1,7 +1,7 @@
 /** Planted bugs in voting: who gets a vote, which votes count, and for how long (Raft §5.2). */
-import { createRaftPeer, raft } from '../../raft/index.ts';
+import { createRaftPeer } from '../../raft/index.ts';
 import { LATE_FIGURE_8 } from '../recipes/recipes.ts';
-import { rewriting, type CatalogueEntry } from './planting.ts';
+import type { PlantedBug } from './planting.ts';
 
 // --- double-vote ---
 
@@ -47,21 +47,9 @@ export const voteClearedByAppend = createRaftPeer({ forgetsVote: () => true });
  */
 export const voteKeptInNewTerm = createRaftPeer({ forgetsVote: () => false });
 
-// --- stale-vote-reply ---
-
-/**
- * The reply carries the term that the voter had before it processed the request. The candidate
- * discards every vote as stale, so no leader is ever elected.
- */
-export const staleVoteReply = rewriting(raft, (effect, { term }) =>
-  effect.type === 'send' && effect.message.type === 'RequestVoteReply'
-    ? [{ ...effect, message: { ...effect.message, term } }]
-    : [effect],
-);
-
 // --- Catalogue ---
 
-export const VOTE_BUGS: readonly CatalogueEntry[] = [
+export const VOTE_BUGS: readonly PlantedBug[] = [
   {
     name: 'double-vote',
     description: 'a server grants every vote request',
@@ -108,17 +96,5 @@ export const VOTE_BUGS: readonly CatalogueEntry[] = [
     peer: voteKeptInNewTerm,
     breaks: 'Liveness After Heal',
     seeds: 5,
-    lab: {
-      tests: ['TestReElection2A', 'TestManyElections2A', 'TestLeaderFailure2B'],
-      seeds: 1,
-      properties: [],
-    },
-  },
-  {
-    name: 'stale-vote-reply',
-    description: "vote replies carry the voter's previous term",
-    source: 'nats-io/nats-server#5021',
-    peer: staleVoteReply,
-    lab: { tests: ['TestInitialElection2A'], seeds: 1, properties: ['Vote Once'] },
   },
 ];

@@ -6,7 +6,6 @@ import { modernRaft, raft } from '../../raft/index.ts';
 import { identityOf } from '../../record/cause/identity.ts';
 import { crash, restart, timeout } from '../../record/counterexample/testing.ts';
 import { rewriting } from '../../scenarios/bugs/planting.ts';
-import { hastyHeartbeats } from '../../scenarios/bugs/progress.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { seedOf } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -20,6 +19,7 @@ import { nightlyTest } from '../../test/tiered-test.ts';
 import { shrinkWithin, type SearchProgress } from './driver.ts';
 import { previewsOf, runWithin, WHOLE, withCut, type Cut } from './early-cut.ts';
 import type { Failing } from './trial.ts';
+import { hastyHeartbeats } from '../../scenarios/bugs/testing/lab-bugs.ts';
 
 function healing(
   decisions: readonly Decision[],

@@ -8,7 +8,6 @@ import { conflictOf, withLocalRules } from '../../record/cause/conflict.ts';
 import { untracedHistory } from '../../record/history/history.ts';
 import { printStates } from '../../record/history/print-stall.ts';
 import type { Recording } from '../../record/recording.ts';
-import { hastyHeartbeats } from '../../scenarios/bugs/progress.ts';
 import {
   idleSnapshots,
   retriesAtOnce,
@@ -18,6 +17,7 @@ import { ELUSIVE } from '../peers/elusive.ts';
 import { leading } from '../tier.ts';
 import { expectReport, recordSaved, untrue } from './expect-report.ts';
 import { STALLING } from './peers.ts';
+import { hastyHeartbeats } from '../../scenarios/bugs/testing/lab-bugs.ts';
 
 function expectTrueReport(name: string, recording: Recording): void {
   const conflict = { ...conflictOf(recording)!, history: untracedHistory(recording)! };

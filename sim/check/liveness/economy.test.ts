@@ -4,13 +4,13 @@ import type { Peer } from '../../../contract/index.ts';
 import { createRaftPeer, raft, type RaftMessage, type RaftState } from '../../../raft/index.ts';
 import { appendEntries, installSnapshot } from '../../../raft/messages/messages.ts';
 import { rewriting } from '../../../scenarios/bugs/planting.ts';
-import { hastyHeartbeats } from '../../../scenarios/bugs/progress.ts';
 import { shrink } from '../../../search/shrink/shrink.ts';
 import { runSchedule } from '../../run.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../schedule/config.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
 import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { hastyHeartbeats } from '../../../scenarios/bugs/testing/lab-bugs.ts';
 
 function calm(changes: Partial<SimulationConfig> = {}): Schedule {
   const config = {
