@@ -14,9 +14,6 @@ export interface App {
 export const APP_SCRIPT = 'app.js';
 export const APP_STYLE = 'app.css';
 
-/** The packages in the app's script, whose licences ship with it. */
-export const APP_PACKAGES: readonly string[] = ['preact', 'lowlight', 'highlight.js', 'devlop'];
-
 let known: Promise<App> | null = null;
 
 /** Loads the app once per process. Throws Error if the built files are missing. */

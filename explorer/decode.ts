@@ -11,15 +11,7 @@ import {
 import type { EventName } from '../record/recorder/run-event.ts';
 import { Clocks } from '../record/causality.ts';
 import { EventColumns, MessageColumns, PackedMessage } from './columns/run-columns.ts';
-import {
-  PAYLOAD_VERSION,
-  type ChangeData,
-  type EventData,
-  type MessageData,
-  type RunData,
-  type ServerData,
-  type RunHeader,
-} from './data/run-data.ts';
+import { PAYLOAD_VERSION, type EventData, type RunData, type RunHeader } from './data/run-data.ts';
 import type { TestRunData } from './data/test-run.ts';
 import { toRun } from './decode-test.ts';
 import { EntryTable, ServerReader } from './servers/reader.ts';
@@ -40,88 +32,33 @@ export function unpackRun(bytes: Uint8Array): RunData {
     );
   }
   const run =
-    'test' in header ? toRun(header as unknown as TestRunData) : new PackedRun(header, unpacker);
+    'test' in header ? toRun(header as unknown as TestRunData) : readColumns(header, unpacker);
   if (!unpacker.isAtEnd) throw new Error('found a damaged run: it has data after its end');
   return run;
 }
 
-class PackedRun implements RunData {
-  readonly scenario: string;
-  readonly seed: string;
-  readonly seedToken: string | undefined;
-  readonly isDerived: boolean | undefined;
-  readonly peer: string;
-  readonly servers: number;
-  readonly length: number;
-  readonly hash: string;
-  readonly verdict: RunData['verdict'];
-  readonly verdictText: string;
-  readonly violation: RunData['violation'];
-  readonly conflict: RunData['conflict'];
-  readonly opensAt: RunData['opensAt'];
-  readonly timedFrom: number;
-  readonly invariants: RunData['invariants'];
-  readonly unwatched: RunData['unwatched'];
-  readonly story: RunData['story'];
-  readonly sources: RunData['sources'];
-  readonly executed: RunData['executed'];
-  readonly commands: RunData['commands'];
-  readonly stretches: RunData['stretches'];
-  readonly unseen: RunData['unseen'];
-  readonly messages: readonly MessageData[];
-  readonly histories: readonly (readonly number[])[];
-  readonly times: Float64Array;
-  readonly joined: Float64Array;
-  readonly nodes: Uint8Array;
-  private readonly events: EventColumns;
-  private readonly packed: MessageColumns;
-  private readonly readers: readonly ServerReader[];
-  private clocks: Clocks | null = null;
+/** Returns a run that keeps its columns, and builds events and servers when they are asked for. */
+function readColumns(header: RunHeader, unpacker: Unpacker): RunData {
+  const { length, servers, timedFrom } = header;
+  const events = new EventColumns(unpacker, length);
+  const packed = new MessageColumns(unpacker, events);
+  const messages = Array.from(packed.from, (_, number) => new PackedMessage(packed, number));
+  const entries = new EntryTable(unpacker);
+  const readers = Array.from(
+    { length: servers },
+    (_, i) => new ServerReader(i + 1, servers, unpacker, entries),
+  );
+  let clocks: Clocks | undefined;
 
-  constructor(header: RunHeader, unpacker: Unpacker) {
-    this.scenario = header.scenario;
-    this.seed = header.seed;
-    this.seedToken = header.seedToken;
-    this.isDerived = header.isDerived;
-    this.peer = header.peer;
-    this.servers = header.servers;
-    this.length = header.length;
-    this.hash = header.hash;
-    this.verdict = header.verdict;
-    this.verdictText = header.verdictText;
-    this.violation = header.violation;
-    this.conflict = header.conflict;
-    this.opensAt = header.opensAt;
-    this.timedFrom = header.timedFrom;
-    this.invariants = header.invariants;
-    this.unwatched = header.unwatched;
-    this.story = header.story;
-    this.sources = header.sources;
-    this.executed = header.executed;
-    this.commands = header.commands;
-    this.stretches = header.stretches;
-    this.unseen = header.unseen;
-    this.events = new EventColumns(unpacker, header.length);
-    this.packed = new MessageColumns(unpacker, this.events);
-    this.messages = Array.from(
-      { length: this.packed.from.length },
-      (_, number) => new PackedMessage(this.packed, number),
-    );
-    const entries = new EntryTable(unpacker);
-    this.readers = Array.from(
-      { length: header.servers },
-      (_, i) => new ServerReader(i + 1, header.servers, unpacker, entries),
-    );
-    this.histories = this.events.histories(header.servers);
-    this.times = this.events.times;
-    this.joined = this.events.joined;
-    this.nodes = Uint8Array.from(this.events.nodes);
+  function readerOf(node: number): ServerReader {
+    const reader = readers[node - 1];
+    if (reader === undefined) throw new RangeError(`server ${node} is outside 1..${servers}`);
+    return reader;
   }
 
-  event(number: number): EventData {
-    const { events, messages } = this;
-    if (!Number.isInteger(number) || number < 0 || number >= this.length) {
-      throw new RangeError(`event ${number} is outside 0..${this.length - 1}`);
+  function event(number: number): EventData {
+    if (!Number.isInteger(number) || number < 0 || number >= length) {
+      throw new RangeError(`event ${number} is outside 0..${length - 1}`);
     }
     const name = events.names.at(number)! as EventName;
     const node = events.nodes[number]!;
@@ -130,13 +67,13 @@ class PackedRun implements RunData {
     const note = events.notes.at(number);
     const subject = message < 0 ? events.subjects.at(number)! : messages[message]!.says;
     const ticks = events.ticks[number]!;
-    const hasFiles = name === 'persisted' && this.serverAt(node, number + 1).files !== undefined;
+    const hasFiles = name === 'persisted' && readerOf(node).at(number + 1).files !== undefined;
     const firstSent = events.firstSent[number]!;
     const endSent = events.firstSent[number + 1]!;
     return {
       number,
       timeUs: events.times[number]!,
-      isTimed: number >= this.timedFrom,
+      isTimed: number >= timedFrom,
       name,
       node,
       from,
@@ -151,7 +88,7 @@ class PackedRun implements RunData {
       labels: events.labelsOf(number),
       outcome: [
         ...events.outcomeOf(number),
-        ...describeSent(node, this.packed.sent(firstSent, endSent)),
+        ...describeSent(node, packed.sent(firstSent, endSent)),
       ],
       logs: events.logsOf(number),
       note,
@@ -161,27 +98,21 @@ class PackedRun implements RunData {
     };
   }
 
-  serverAt(node: number, position: number): ServerData {
-    return this.readerOf(node).at(position);
-  }
-
-  turningPoints(node: number): readonly number[] {
-    return this.readerOf(node).turningPoints();
-  }
-
-  changesIn(number: number): readonly ChangeData[] {
-    const { events } = this;
-    return events.touchesOf(number).flatMap((node) => this.readerOf(node).changesIn(number));
-  }
-
-  isBefore(early: number, late: number): boolean {
-    this.clocks ??= new Clocks(this.events.nodes, this.packed.causes(), this.servers);
-    return this.clocks.isBefore(early, late);
-  }
-
-  private readerOf(node: number): ServerReader {
-    const reader = this.readers[node - 1];
-    if (reader === undefined) throw new RangeError(`server ${node} is outside 1..${this.servers}`);
-    return reader;
-  }
+  return {
+    ...header,
+    messages,
+    histories: events.histories(servers),
+    times: events.times,
+    joined: events.joined,
+    nodes: Uint8Array.from(events.nodes),
+    event,
+    serverAt: (node, position) => readerOf(node).at(position),
+    turningPoints: (node) => readerOf(node).turningPoints(),
+    changesIn: (number) =>
+      events.touchesOf(number).flatMap((node) => readerOf(node).changesIn(number)),
+    isBefore(early, late) {
+      clocks ??= new Clocks(events.nodes, packed.causes(), servers);
+      return clocks.isBefore(early, late);
+    },
+  };
 }

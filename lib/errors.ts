@@ -208,3 +208,15 @@ export function systemErrorCode(error: unknown): string {
 export function withoutExitAdvice(error: string): string {
   return error.replace('; to end this server, throw an error', '');
 }
+
+/** Returns any thrown value if it is an instance of `type`. Even `instanceof` can throw on a proxy. */
+export function asInstance<T>(
+  error: unknown,
+  type: abstract new (...args: never[]) => T,
+): T | null {
+  try {
+    return error instanceof type ? error : null;
+  } catch {
+    return null;
+  }
+}

@@ -129,16 +129,12 @@ test('finds a duplicate field, whichever objects came before', async () => {
   );
 });
 
-test('gives the offsets of the items of a list', async () => {
+test('gives the offset after a list', async () => {
   await fc.assert(
     fc.property(fc.array(json, { maxLength: 3 }), layout, (items, space) => {
       const text = `[${space}${items.join(`${space},${space}`)}${space}]`;
-      const found: string[] = [];
       const scanner = new JsonScanner(`${text} 1`, 'x', UNLIMITED);
-      expect(scanner.value(0, (start, end) => found.push(text.slice(start, end)))).toBe(
-        text.length,
-      );
-      expect(found).toEqual(items);
+      expect(scanner.value(0)).toBe(text.length);
     }),
     RUNS,
   );

@@ -82,18 +82,17 @@ export class JsonScanner {
   }
 
   /**
-   * Checks the value that starts at offset `at`, and returns the offset after it. If it is a list,
-   * `onItem` gets the offsets of each item.
+   * Checks the value that starts at offset `at`, and returns the offset after it.
    *
    * @throws RaftSimError E_SYNTAX, E_TRUNCATED, E_TOO_DEEP, E_TOO_LARGE or E_KEY.
    */
-  value(at: number, onItem?: (start: number, end: number) => void): number {
+  value(at: number): number {
     const { text } = this;
     const stack: Frame[] = (this.stack = []);
-    let itemStart = at;
+
     for (;;) {
       at = this.skipSpace(at);
-      if (stack.length === 1) itemStart = at;
+
       this.charge(BYTES.value, at);
       const first = text.charCodeAt(at);
       if (first === OPEN_OBJECT || first === OPEN_LIST) {
@@ -112,7 +111,7 @@ export class JsonScanner {
       for (;;) {
         const frame = stack[stack.length - 1];
         if (frame === undefined) return at;
-        if (stack.length === 1 && frame.names === null) onItem?.(itemStart, at);
+
         at = this.skipSpace(at);
         const next = text.charCodeAt(at);
         if (next === COMMA) {

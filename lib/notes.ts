@@ -24,12 +24,3 @@ export class NotedError extends Error {
     this.note = { code, text: `${guess[0]!.toUpperCase()}${guess.slice(1)}.` };
   }
 }
-
-/** Returns any thrown value if it is a {@link NotedError}. Even `instanceof` can throw on a proxy. */
-export function asNotedError(error: unknown): NotedError | null {
-  try {
-    return error instanceof NotedError ? error : null;
-  } catch {
-    return null;
-  }
-}

@@ -68,7 +68,7 @@ export function portableText(text: string, usable: readonly string[] = []): stri
 /** Matches the name of a folder, also as a URL spells it. */
 function patternOf(step: string): string {
   const spellings = [step, encodeURI(step).replaceAll(/[#?]/g, encodeURIComponent)];
-  return `(?:${[...new Set(spellings)].map((each) => each.replaceAll(/[^\w-]/g, '\\$&')).join('|')})`;
+  return `(?:${[...new Set(spellings)].map((each) => RegExp.escape(each)).join('|')})`;
 }
 
 const relatively = (path: string): readonly [string, string] => [path, relativePath(path)];

@@ -97,22 +97,3 @@ export class AdvisedError extends Error {
     this.advice = advice;
   }
 }
-
-/** The {@link AdvisedError.advice} of any thrown value. Never throws. */
-export function adviceIn(error: unknown): string | undefined {
-  try {
-    return error instanceof AdvisedError ? error.advice : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-/** Returns any thrown value if it is a {@link PlacedError}. Never throws. */
-export function asPlacedError(error: unknown): PlacedError | undefined {
-  try {
-    return error instanceof PlacedError ? error : undefined;
-  } catch {
-    // A revoked proxy throws when it is examined.
-    return undefined;
-  }
-}

@@ -84,8 +84,7 @@ const accounts = new WeakMap<object, Map<string, Account>>();
 
 /** Returns the account of `given`. `selection` identifies the scenario, the servers and the checks. */
 export function accountOf(given: object, selection: string, property: Property): Account {
-  const known = accounts.get(given) ?? new Map<string, Account>();
+  const known = accounts.getOrInsert(given, new Map());
   const key = JSON.stringify([selection, property.untested]);
-  if (!known.has(key)) accounts.set(given, known.set(key, new Account(property)));
-  return known.get(key)!;
+  return known.getOrInsertComputed(key, () => new Account(property));
 }

@@ -166,16 +166,8 @@ export function countUpTo(numbers: Float64Array, limit: number): number {
 
 /** Decodes base64 and decompresses gzip. Throws Error if the text is damaged. */
 export async function unzip(base64: string): Promise<Uint8Array<ArrayBuffer>> {
-  const stream = new Blob([decodeBase64(base64.trim())])
+  const stream = new Blob([Uint8Array.fromBase64(base64)])
     .stream()
     .pipeThrough(new DecompressionStream('gzip'));
   return new Uint8Array(await new Response(stream).arrayBuffer());
-}
-
-/** Decodes base64. It uses a plain loop, because the input can have millions of characters. */
-export function decodeBase64(base64: string): Uint8Array<ArrayBuffer> {
-  const binary = atob(base64);
-  const bytes = new Uint8Array(binary.length);
-  for (let i = 0; i < binary.length; i++) bytes[i] = binary.charCodeAt(i);
-  return bytes;
 }

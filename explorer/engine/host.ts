@@ -3,7 +3,6 @@ import { learn } from '../../host/class/learn.ts';
 import { hostedPeer } from '../../host/class/peers.ts';
 import type { HostOptions } from '../../host/class/host-options.ts';
 import { createModulePeer, type WasmOptions } from '../../host/wasm/module-peer.ts';
-import { decodeBase64 } from '../columns/unpack.ts';
 import { scopedRealms, type Evaluator } from './scoped-realm.ts';
 
 export { ownStore } from '../../host/class/own-store.ts';
@@ -18,7 +17,7 @@ export async function wasmPeer(options: WasmOptions): Promise<ReturnType<typeof 
   const source = fileNameOf(options.module);
   const held = RAFT_SIM_MODULES[source];
   if (held === undefined) throw new Error(`it lacks the module ${source}`);
-  return createModulePeer(source, decodeBase64(held), options);
+  return createModulePeer(source, Uint8Array.fromBase64(held), options);
 }
 
 export async function hostRaft(options: HostOptions): Promise<ReturnType<typeof hostedPeer>> {

@@ -57,10 +57,10 @@ const counters = new Map<string, Counters>();
 
 /** The counters of the code with this id and this number of blocks. */
 export function countersOf(id: string, size: number): Counters {
-  if (!counters.has(id)) {
-    counters.set(id, { reached: new Uint8Array(size), atLoad: new Uint8Array(size) });
-  }
-  return counters.get(id)!;
+  return counters.getOrInsertComputed(id, () => ({
+    reached: new Uint8Array(size),
+    atLoad: new Uint8Array(size),
+  }));
 }
 
 /**

@@ -127,8 +127,7 @@ let nextIdentity = 1e12;
 
 function identityOf(_found: string, part: unknown): string {
   const known = typeof part === 'symbol' ? identities.symbols : identities.objects;
-  if (!known.has(part as object)) known.set(part as object, nextIdentity++);
-  return `#${known.get(part as object)}`;
+  return `#${known.getOrInsertComputed(part as object, () => nextIdentity++)}`;
 }
 
 /** `open` holds the objects that contain `value`. */

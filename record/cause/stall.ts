@@ -8,13 +8,13 @@ import { NONE, type PeerId, type PeerView } from '../../contract/peer.ts';
 import { membersOf } from '../../sim/check/quorum.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
-import { formatPosition } from '../format/format.ts';
 import type { Recording } from '../recording.ts';
 import { surroundingsAt, type Server } from '../server.ts';
 import { infersVote } from '../hidden-fields.ts';
 import { fieldsIn } from './own-state.ts';
 import { isAboutReplies } from './replies.ts';
 import { namesOf, roleOf, snapshotIndexOf, type Request, type Steps } from './steps.ts';
+import { formatPosition } from '../../sim/node/values.ts';
 
 /** The state in which a run has stalled, as text for people to read. */
 export interface Stall {

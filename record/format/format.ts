@@ -49,11 +49,6 @@ export function formatAside(text: string): string {
   return `${' '.repeat(22)}!! ${text}`;
 }
 
-/** `5/2`: an entry's index and term. No entry has term 0, which stands for an unknown term. */
-export function formatPosition(index: number, term: number): string {
-  return index > 0 && term === 0 ? String(index) : `${index}/${term}`;
-}
-
 /** `election timer`, or `timer 2` for one that has only a number. */
 export function timerName(name: string): string {
   return /^[0-9]+$/.test(name) ? `timer ${name}` : `${name} timer`;

@@ -5,6 +5,7 @@
 import type { LogView } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { kindOf, tagOf } from '../../lib/values/values.ts';
+import { isLog } from '../../sim/node/values.ts';
 
 /**
  * Returns the canonical text of plain data, maps, sets and bytes, independent of key order. A class
@@ -86,10 +87,6 @@ function writeObject(value: object, ofPeer: boolean): string {
   let text = '{';
   for (const key of Object.keys(fields).sort()) text += `${key}:${write(fields[key], ofPeer)},`;
   return `${text}}`;
-}
-
-function isLog(value: object): value is LogView {
-  return 'entryAt' in value && 'snapshotIndex' in value && 'lastIndex' in value;
 }
 
 function writeLog(log: LogView): string {

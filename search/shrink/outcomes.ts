@@ -16,9 +16,7 @@ export class Outcomes<T> {
     if (length > MAX_LENGTH) return run();
     const { known } = this;
     if (known.size === MAX_OUTCOMES) for (const map of [known, this.valueIds]) map.clear();
-    const key = this.keyOf(describe());
-    if (!known.has(key)) known.set(key, run());
-    return known.get(key)!;
+    return known.getOrInsertComputed(this.keyOf(describe()), run);
   }
 
   /** The user's commands and requests need not be JSON data, and stored operations may be many, so they are compared by reference. */
@@ -28,8 +26,7 @@ export class Outcomes<T> {
       candidate,
       function (this: Record<string, unknown>, name, value: unknown) {
         if (name !== 'command' && name !== 'request' && name !== 'operations') return value;
-        if (!valueIds.has(this[name])) valueIds.set(this[name], valueIds.size);
-        return valueIds.get(this[name]);
+        return valueIds.getOrInsert(this[name], valueIds.size);
       },
     );
   }

@@ -90,7 +90,7 @@ export function indexHooks(invariants: readonly Invariant[]): HooksByName {
  * A custom invariant's hook threw or returned an invalid finding. This is neither the peer's fault
  * nor the simulator's, so it has its own type. `cause` holds the original error.
  */
-class HookError extends Error {
+export class HookError extends Error {
   override readonly name = 'HookError';
   readonly invariant: string;
   readonly hook: string;
@@ -99,15 +99,6 @@ class HookError extends Error {
     super(`${invariant}: ${hook} failed`, { cause });
     this.invariant = invariant;
     this.hook = hook;
-  }
-}
-
-/** Returns `error` if it is a HookError, otherwise null. Even `instanceof` can throw on a proxy. */
-export function asHookError(error: unknown): HookError | null {
-  try {
-    return error instanceof HookError ? error : null;
-  } catch {
-    return null;
   }
 }
 

@@ -7,6 +7,7 @@ import type { Envelope } from '../node/envelope.ts';
 import { ANY_INCARNATION } from '../node/events.ts';
 import type { World } from '../world/world.ts';
 import { namesDeclarations } from './report-thrown.ts';
+import { isFromLeader } from '../check/unheeded.ts';
 
 /** `sent` has just violated a check. If its declared meaning does not fit the exchange, a note says so. */
 export function nameWrongMeaning<S, M extends PeerMessage>(
@@ -30,8 +31,8 @@ function findDoubt<S, M extends PeerMessage>(
       text: `Check \`claims\` first: ${peerName(from)} has voted for ${peerName(candidate)}, but its ${name} claims \`vote: ${vote}\`.`,
     };
   const answersLeader = answers !== ANY_INCARNATION && ledger.leaders.get(term) === to;
-  const isLeaders = meaning === 'append' || meaning === 'heartbeat' || meaning === 'snapshot';
-  if (role === 'follower' && answersLeader && isLeaders)
+
+  if (role === 'follower' && answersLeader && isFromLeader(meaning))
     return {
       code: 'wrong-kinds',
       text: `Check \`kinds\` first: ${peerName(from)} answered its leader with ${name}, which is declared as '${meaning}'.`,

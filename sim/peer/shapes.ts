@@ -13,7 +13,6 @@ import type {
   StepResult,
 } from '../../contract/index.ts';
 import { describeValue } from '../../lib/errors.ts';
-import { ValueError } from '../../lib/values/values.ts';
 import { safeStringify } from '../node/commands.ts';
 import type { Claims } from '../../contract/messages.ts';
 
@@ -274,13 +273,4 @@ function checkServers(role: keyof Configuration, ids: unknown, size: number): vo
 
 function isServer(id: unknown, size: number): boolean {
   return isCount(id) && Number(id) >= 1 && (size === 0 || Number(id) <= size);
-}
-
-/** Returns `error` if it is a ShapeError, otherwise null. It is safe on revoked proxies. */
-export function asShapeError(error: unknown): ShapeError | ValueError | null {
-  try {
-    return error instanceof ShapeError || error instanceof ValueError ? error : null;
-  } catch {
-    return null;
-  }
 }

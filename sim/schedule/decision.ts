@@ -122,3 +122,8 @@ export interface Survival {
 export function survivalOf({ writes, torn, power }: Survival): Survival {
   return power === undefined ? { writes, torn } : { writes, torn, power };
 }
+
+/** Returns a text that is the same exactly for names of the same message. */
+export function messageKey({ from, to, kind, nth }: MessageName): string {
+  return `${from} ${to} ${kind} ${nth}`;
+}

@@ -5,12 +5,12 @@
 import type { PeerView } from '../../contract/peer.ts';
 import type { Diagnosis } from '../../record/counterexample/diagnosis.ts';
 import { describeEvent } from '../../record/format/events.ts';
-import { formatPosition } from '../../record/format/format.ts';
 import { valueAt } from '../../record/paths.ts';
 import type { RunEvent, RunMessage } from '../../record/recorder/run-event.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { HistoryRow } from '../../record/source.ts';
 import { describeConfiguration } from '../../sim/node/clients.ts';
+import { formatPosition } from '../../sim/node/values.ts';
 
 /** What the run shows about the server and the event of a row. */
 interface Facts {

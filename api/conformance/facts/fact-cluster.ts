@@ -12,10 +12,10 @@ import type {
   PeerMessage,
 } from '../../../contract/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
-import type { Decision } from '../../../sim/schedule/decision.ts';
+import { messageKey, type Decision } from '../../../sim/schedule/decision.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { Cluster } from '../../cluster/cluster.ts';
-import { messageKey, type Hold, type MessageFilter } from '../../cluster/links.ts';
+import type { Hold, MessageFilter } from '../../cluster/links.ts';
 import type { ClusterOptions } from '../../cluster/options.ts';
 import { runForTest } from '../../property/failure.ts';
 

@@ -72,11 +72,7 @@ const waiting = new WeakMap<Peer, boolean>();
 
 /** Whether a server that has just started has a timer with the meaning `election` or `tick`. */
 function waitsForLeader(peer: Peer): boolean {
-  const known = waiting.get(peer);
-  if (known !== undefined) return known;
-  const found = startsWithElectionTimer(peer);
-  waiting.set(peer, found);
-  return found;
+  return waiting.getOrInsertComputed(peer, startsWithElectionTimer);
 }
 
 function startsWithElectionTimer(peer: Peer): boolean {

@@ -76,8 +76,7 @@ const NO_INVARIANTS: readonly Invariant[] = [];
 export function ownInvariantsOf(peer: object): readonly Invariant[] {
   const { ownInvariants: own } = peer as Checked;
   if (own === undefined) return NO_INVARIANTS;
-  if (!converted.has(own)) converted.set(own, own.map(toInvariant));
-  return converted.get(own)!;
+  return converted.getOrInsertComputed(own, () => own.map(toInvariant));
 }
 
 function toInvariant({ rule, source, visible }: OwnInvariant): Invariant {

@@ -2,7 +2,7 @@
  * Explains a violation: the two conflicting facts with their events, the first deviation from the
  * specification, and the steps of the counterexample.
  */
-import { formatPosition, plural } from '../../../../record/format/format.ts';
+import { plural } from '../../../../record/format/format.ts';
 import { useContext, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { Conflict } from '../../../../record/cause/conflict-type.ts';
 import type { Side } from '../../../../record/cause/conflict.ts';
@@ -11,6 +11,7 @@ import type { Scene } from '../../diagram/scene.ts';
 import { outlineViolation } from '../../model/summary.ts';
 import { locationText, unlessHidden } from '../../model/text.ts';
 import { EventLink, EventSummary, Hues, Pin, Term } from '../common/components.tsx';
+import { formatPosition } from '../../../../sim/node/values.ts';
 
 /** A fact longer than this many characters is styled as a paragraph rather than a heading. */
 const LONG = 110;

@@ -1,5 +1,5 @@
 /** The State panel: what the selected event changed, and the state of the servers after it. */
-import { formatPosition, plural } from '../../../../record/format/format.ts';
+import { plural } from '../../../../record/format/format.ts';
 import { describeConfiguration } from '../../../../sim/node/clients.ts';
 import type { EventData, RunData, ChangeData, ServerData } from '../../../data/run-data.ts';
 import {
@@ -12,6 +12,7 @@ import {
 } from '../../model/text.ts';
 import { KnownTerm, Term } from '../common/components.tsx';
 import { HIDDEN_LOGS } from '../../../../record/hidden-fields.ts';
+import { formatPosition } from '../../../../sim/node/values.ts';
 
 interface Props {
   readonly run: RunData;
