@@ -1,5 +1,5 @@
 /** The faults and downtimes of a run, as intervals of events. */
-import type { PeerId, PeerMessage } from '../contract/peer.ts';
+import type { PeerId } from '../contract/peer.ts';
 import type { Fault } from '../sim/schedule/fault.ts';
 import type { Recording } from './recording.ts';
 
@@ -18,7 +18,7 @@ export interface Stretch {
  * Returns the faults that took effect, whether scheduled or caused by an adversary, ordered by
  * their start.
  */
-export function faultsOf<S, M extends PeerMessage>({ events, length }: Recording<S, M>): Stretch[] {
+export function faultsOf({ events, length }: Recording): Stretch[] {
   const stretches: Stretch[] = [];
   const open = new Map<Fault, Stretch>();
   for (const { number, notes, node } of events) {
@@ -40,7 +40,7 @@ export function faultsOf<S, M extends PeerMessage>({ events, length }: Recording
 }
 
 /** Returns the intervals in which servers were down. */
-export function downtimesOf<S, M extends PeerMessage>(recording: Recording<S, M>): Stretch[] {
+export function downtimesOf(recording: Recording): Stretch[] {
   const stretches: Stretch[] = [];
   for (let node = 1; node <= recording.size; node++) {
     let since = recording.touchAt(node, 0).up ? -1 : 0;

@@ -1,5 +1,5 @@
 /** Determines the delivery outcome of each message from the complete run. */
-import type { PeerId, PeerMessage } from '../contract/peer.ts';
+import type { PeerId } from '../contract/peer.ts';
 import type { Recording } from './recording.ts';
 import type { RunMessage } from './recorder/run-event.ts';
 
@@ -21,7 +21,7 @@ export interface MessageFate {
 }
 
 /** Returns the outcome of every message, indexed by message number. */
-export function fatesOf<S, M extends PeerMessage>(recording: Recording<S, M>): MessageFate[] {
+export function fatesOf(recording: Recording): MessageFate[] {
   const overtaken = overtakenIn(recording);
   const breaks = lastBreaksIn(recording);
   return recording.messages.map((message) => ({
@@ -31,9 +31,9 @@ export function fatesOf<S, M extends PeerMessage>(recording: Recording<S, M>): M
   }));
 }
 
-function outcomeOf<S, M extends PeerMessage>(
-  { events }: Recording<S, M>,
-  { arrivals, fate, from, to, sentIn }: RunMessage<M>,
+function outcomeOf(
+  { events }: Recording,
+  { arrivals, fate, from, to, sentIn }: RunMessage,
   breaks: ReadonlyMap<string, number>,
 ): MessageOutcome {
   if (arrivals.length > 0) {

@@ -170,11 +170,7 @@ function contractSchedule(peer: Pick<Peer, 'inputs'>, low: number): Schedule {
 }
 
 /** Runs to the end, returns to `position`, and runs to the end again. */
-function hashAfterRestore<S, M extends PeerMessage>(
-  peer: Peer<S, M>,
-  schedule: Schedule,
-  position: number,
-): string {
+function hashAfterRestore(peer: Peer, schedule: Schedule, position: number): string {
   const simulation = simulate({ peer, ...schedule, strict: true });
   simulation.runTo(position);
   const checkpoint = simulation.save();

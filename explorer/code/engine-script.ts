@@ -1,7 +1,6 @@
 /** Builds the script of a page's worker from the engine, the user's code and the run's schedule. */
 import { thisEngine } from '../../project/files/this-engine.ts';
 import { originOf, loadedUnderTest } from '../../project/config/under-test.ts';
-import type { PeerMessage } from '../../contract/peer.ts';
 import { loadedGuests, standIns } from '../../host/realm/loaded-guests.ts';
 import { READ_GLOBALS, type GuestScripts } from '../../host/realm/realm.ts';
 import { loadedModules } from '../../host/wasm/loaded-modules.ts';
@@ -22,8 +21,8 @@ export type EngineScript =
   | { readonly why: string };
 
 /** Builds the engine for `recording`. The page verifies on load that `code` reproduces the run. */
-export async function engineScript<S, M extends PeerMessage>(
-  { peer, schedule, canResume }: Recording<S, M>,
+export async function engineScript(
+  { peer, schedule, canResume }: Recording,
   code: PageCode | undefined,
 ): Promise<EngineScript> {
   if (!canResume) return { why: 'A script drove this run, so it can be viewed but not branched.' };

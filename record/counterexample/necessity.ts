@@ -7,7 +7,7 @@
  * The test is exact for runs of decisions: removing one decision moves no other, and those that no
  * longer apply are skipped.
  */
-import type { Peer, PeerMessage } from '../../contract/peer.ts';
+import type { Peer } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
@@ -65,8 +65,8 @@ interface Experiment {
  * at most `maxRuns` runs, and starts no run once `stops` returns true. If there is no violation,
  * nothing is tested and every verdict is `unknown`.
  */
-export function necessityOf<S, M extends PeerMessage>(
-  peer: Peer<S, M>,
+export function necessityOf(
+  peer: Peer,
   record: RunRecord,
   maxRuns: number,
   stops: () => boolean,

@@ -151,9 +151,9 @@ function noteWrites(
 }
 
 /** Captures a server's state. The writes that it made at start-up belong to no group. */
-function captureServer<S, M extends PeerMessage>(
-  peer: CompletePeer<S, M>,
-  node: Node<S, M>,
+function captureServer(
+  peer: CompletePeer,
+  node: Node,
   groups: ReadonlyMap<number, WriteGroup>,
 ): ServerProgress {
   const { view, up, disk, held } = node;

@@ -83,12 +83,9 @@ interface Interval {
 /**
  * Finds the crash points of `schedule`, whose decisions must all be applicable (see `crashBase`).
  */
-export function findCrashPoints<S, M extends PeerMessage>(
-  peer: Peer<S, M>,
-  schedule: Schedule,
-): CrashPoints {
+export function findCrashPoints(peer: Peer, schedule: Schedule): CrashPoints {
   const { decisions = [] } = schedule;
-  const simulation = simulate<S, M>({ peer, ...schedule, invariants: [] });
+  const simulation = simulate({ peer, ...schedule, invariants: [] });
   const search = new Search();
   const intervals = simulation.nodes.map(() => startInterval(0, false, false));
   const servers = Array.from({ length: simulation.size }, (_, i) => i + 1);

@@ -1,5 +1,5 @@
 /** The checks read a message through `claims` and `kinds`. If those are wrong, they accuse a correct Raft. */
-import { NONE, type PeerMessage } from '../../contract/peer.ts';
+import { NONE } from '../../contract/peer.ts';
 import type { ReportNote } from '../../lib/notes.ts';
 import { peerName } from '../check/explain.ts';
 import { withNotes } from '../check/violation.ts';
@@ -10,17 +10,14 @@ import { namesDeclarations } from './report-thrown.ts';
 import { isFromLeader } from '../check/unheeded.ts';
 
 /** `sent` has just violated a check. If its declared meaning does not fit the exchange, a note says so. */
-export function nameWrongMeaning<S, M extends PeerMessage>(
-  world: World<S, M>,
-  sent: Envelope<M>,
-): void {
+export function nameWrongMeaning(world: World, sent: Envelope): void {
   if (namesDeclarations(world))
     world.checker.violation = withNotes(world.checker.violation!, findDoubt(world, sent));
 }
 
-function findDoubt<S, M extends PeerMessage>(
-  { peer, nodes, ledger }: World<S, M>,
-  { from, to, kind, term, vote, answers }: Envelope<M>,
+function findDoubt(
+  { peer, nodes, ledger }: World,
+  { from, to, kind, term, vote, answers }: Envelope,
 ): ReportNote | undefined {
   const [name, meaning] = [peer.messageKinds[kind], peer.meanings[kind]];
   const { votedFor, role } = nodes[from]!.view;

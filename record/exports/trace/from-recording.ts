@@ -1,5 +1,5 @@
 /** Converts a recording to a trace. */
-import type { Effect, PeerMessage } from '../../../contract/peer.ts';
+import type { Effect } from '../../../contract/peer.ts';
 import { sizeOf } from '../../../sim/node/blobs.ts';
 import { survivalOf } from '../../../sim/schedule/decision.ts';
 import { ENGINE_SEMANTICS } from '../../../sim/schedule/file/schedule-file.ts';
@@ -119,10 +119,7 @@ function truncate(text: string): string {
   return text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}...`;
 }
 
-function effectOf<S, M extends PeerMessage>(
-  { peer }: Recording<S, M>,
-  effect: Effect<M>,
-): TraceEffect[] {
+function effectOf({ peer }: Recording, effect: Effect): TraceEffect[] {
   switch (effect.type) {
     case 'saveHardState':
       return [[effect.type, effect.token, effect.term, effect.votedFor]];
