@@ -85,7 +85,7 @@ export class RegisterTransitions implements Transitions {
         this.required[i] = this.stateOf(input.from);
         if (output !== false) this.written[i] = this.stateOf(input.to);
       }
-      return input.f === 'append' ? String(input.value) : '';
+      return input.f === 'append' ? suffixOf(input.value) : '';
     });
     const reachable = new Set(this.written).add(this.initial);
     this.isHopeless =
@@ -209,6 +209,11 @@ export class RegisterTransitions implements Transitions {
     this.highs.push(high);
     return this.lengths.push(length) - 1;
   }
+}
+
+/** `register` also accepts a number from a JavaScript caller. */
+function suffixOf(value: string | number): string {
+  return String(value);
 }
 
 function kindOf({ input, output }: Operation<RegisterInput>): number {

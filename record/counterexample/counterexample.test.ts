@@ -145,7 +145,7 @@ describe('a counterexample', () => {
 
   test('skips decisions that do not apply', () => {
     const decisions = [restart(2), ...TWO_VOTES, timeout(3)];
-    const { steps, header } = buildCounterexample(canary, decided(decisions));
+    const { steps } = buildCounterexample(canary, decided(decisions));
     expect(steps).toHaveLength(3);
     expect(steps).toEqual(buildCounterexample(canary, decided(TWO_VOTES)).steps);
   });

@@ -4,8 +4,7 @@
  */
 import { z } from 'zod';
 import { DISABLED_REASONS } from '../../../sim/check/disabled.ts';
-import { MAX_TIME_US } from '../../../sim/schedule/config.ts';
-import { int, MAX_PEERS, oneOf } from '../../../sim/schedule/file/fields.ts';
+import { bool, hash, int, MAX_PEERS, node, oneOf, us } from '../../../sim/schedule/file/fields.ts';
 import { longList } from '../../../sim/schedule/file/list.ts';
 import { powerLoss } from '../../../sim/schedule/file/schema.ts';
 import { EFFECTS } from './trace.ts';
@@ -15,18 +14,11 @@ const MAX_EVENTS = 10_000_000;
 
 const number = int(0, Number.MAX_SAFE_INTEGER);
 const integer = int(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
-const node = int(1, MAX_PEERS);
 const place = int(0, MAX_PEERS);
 const position = int(0, MAX_EVENTS);
-const us = int(0, MAX_TIME_US);
+
 /** Peers and invariants choose these texts, so only the size of the file limits them. */
 const words = z.custom<string>((value) => typeof value === 'string', { error: 'a text' });
-const bool = z.custom<boolean>((value) => typeof value === 'boolean', { error: 'true or false' });
-
-export const hash = z.custom<string>(
-  (value) => typeof value === 'string' && /^[0-9a-f]{16}$/.test(value),
-  { error: '16 hexadecimal digits' },
-);
 
 const plain = z.custom<unknown>((value) => value !== undefined, { error: 'JSON' });
 

@@ -23,18 +23,14 @@ interface Props {
 const highlighted = new WeakMap<readonly string[], Token[][]>();
 
 function tokensOf(file: string, lines: readonly string[]): Token[][] {
-  if (!highlighted.has(lines)) {
+  return highlighted.getOrInsertComputed(lines, () => {
     const plain = lines.map((each) => each.replaceAll('\t', '  ').trimEnd());
     const indent = Math.min(...new Set(plain.filter(Boolean).map((each) => each.search(/\S/))));
-    highlighted.set(
-      lines,
-      highlight(
-        file,
-        plain.map((each) => each.slice(indent)),
-      ),
+    return highlight(
+      file,
+      plain.map((each) => each.slice(indent)),
     );
-  }
-  return highlighted.get(lines)!;
+  });
 }
 
 export function Listing({ file, lines, first, current, subject, above = 0.5, ran, onLine }: Props) {
