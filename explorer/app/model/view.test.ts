@@ -53,8 +53,9 @@ describe('the link', () => {
     expect(parseHash('#event=x&event=-1')).toEqual({});
     expect(parseHash('')).toEqual({});
     expect(parseHash('#event=x&sel=n-1&tab=nothing&f=%E0%A4%A&what=1&&=')).toEqual({
-      filter: '%E0%A4%A',
+      filter: '\uFFFD%A',
     });
+    expect(parseHash('#f=100%+1')).toEqual({ filter: '100%+1' });
     expect(parseHash('#event=99999999999999999999')).toEqual({});
   });
 });
