@@ -212,7 +212,7 @@ describe('a custom invariant', () => {
     expect(header.violation!.message).toBe(`n${server} has come to term 2`);
     expect(references.map(({ text }) => text)).toEqual([`n${server} showed others its term 1`]);
     expect(steps[references[0]!.step - 1]!.node).toBe(server);
-    expect(past!.of).toBe('violation');
+    expect(past).toBe('violation');
   });
 });
 
