@@ -1,4 +1,8 @@
+//go:build go1.21
+
 package raftsim
+
+import "slices"
 
 // An ID identifies a server, from 1 to the size of the cluster.
 type ID = uint64
@@ -53,25 +57,12 @@ func (c *Configuration) encode() JSON {
 }
 
 func (c *Configuration) equals(other *Configuration) bool {
-	return sameIDs(c.Voters, other.Voters) && sameIDs(c.Outgoing, other.Outgoing) &&
-		sameIDs(c.Learners, other.Learners)
+	return slices.Equal(c.Voters, other.Voters) && slices.Equal(c.Outgoing, other.Outgoing) &&
+		slices.Equal(c.Learners, other.Learners)
 }
 
 func (c *Configuration) clone() *Configuration {
-	clone := func(ids []ID) []ID { return append([]ID(nil), ids...) }
-	return &Configuration{clone(c.Voters), clone(c.Outgoing), clone(c.Learners)}
-}
-
-func sameIDs(a, b []ID) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for i := range a {
-		if a[i] != b[i] {
-			return false
-		}
-	}
-	return true
+	return &Configuration{slices.Clone(c.Voters), slices.Clone(c.Outgoing), slices.Clone(c.Learners)}
 }
 
 func decodeEntries(text JSON) (entries []Entry) {

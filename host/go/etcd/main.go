@@ -2,8 +2,8 @@
 // library's README describes: a ticker, a transport, a write-ahead log and the Ready loop.
 //
 // etcdPeer builds it against the user's version of the library, and replaces the import path with
-// that version's. The build tags etcd36 and etcd37 mark the files for those versions' APIs. The code
-// must compile with the language version of Go 1.16.
+// that version's. The build tags etcd36 and etcd37 mark the files for those versions' APIs. A file
+// has the language version of the user's module, which may be Go 1.16, unless its build tag raises it.
 //
 // The only argument is optional: a JSON object with values for fields of raft.Config. The program
 // exits with status 2 at once if they are invalid. The flag -every-input disables deferred inputs.

@@ -1,8 +1,10 @@
+//go:build go1.21
+
 package main
 
 import (
 	"fmt"
-	"sort"
+	"slices"
 	"strings"
 
 	pb "go.etcd.io/etcd/raft/raftpb"
@@ -34,10 +36,7 @@ func (h history) upTo(index uint64) history {
 // with returns the history extended by a change. A change that a snapshot has overtaken replaces the
 // snapshot's configuration, as it does in the library.
 func (h history) with(index uint64, state confState) history {
-	if index < h.last().index {
-		index = h.last().index
-	}
-	return append(h, configurationAt{index, state})
+	return append(h, configurationAt{max(index, h.last().index), state})
 }
 
 func (h history) last() *configurationAt { return &h[len(h)-1] }
@@ -157,19 +156,12 @@ func afterChange(state confState, change change) confState {
 	return state
 }
 
-func contains(ids []uint64, id uint64) bool {
-	for _, each := range ids {
-		if each == id {
-			return true
-		}
-	}
-	return false
-}
+func contains(ids []uint64, id uint64) bool { return slices.Contains(ids, id) }
 
 // with returns a sorted copy of ids that contains id.
 func with(ids []uint64, id uint64) []uint64 {
 	result := append(without(ids, id), id)
-	sort.Slice(result, func(i, j int) bool { return result[i] < result[j] })
+	slices.Sort(result)
 	return result
 }
 
