@@ -1,5 +1,3 @@
-//go:build wasip1
-
 // This file is added to package math/rand.
 
 package rand

@@ -1,5 +1,3 @@
-//go:build wasip1
-
 // This file is added to package runtime. With the patches in ../../runtime-patches.ts, it makes the
 // clock virtual and derives every scheduling choice from a seed.
 //

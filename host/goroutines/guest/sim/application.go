@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // An application runs its own state machine and answers clients itself. Its commands and snapshots
 // are any bytes. ../../application.ts is the other side.
 

@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Computes the digest by which the states of an application's servers are compared. It depends on
 // neither addresses nor the order of a map, and it includes private fields.
 

@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // A write blocks its goroutine until it is durable, and only then can it be read. Other goroutines
 // keep running. Writes become durable in the order in which they began. The slices in arguments and
 // results are shared with the disk, and must not be modified.

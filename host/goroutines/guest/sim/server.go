@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Package sim connects a Raft that is built on goroutines to the simulator. An adapter implements
 // the library's transport, storage and state machine with the blocking calls of this package, and
 // passes a function that starts a server to Register.

@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Handles the simulator's inputs. ../../server.ts is the other side.
 
 package sim

@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // The calls that ../../trace-points.ts inserts into the library. ../../notes.ts reads their records.
 
 package sim

@@ -1,11 +1,10 @@
-//go:build go1.21
-
 // The data of inputs and outputs, as 32-bit numbers and counted bytes. ../../wire.ts is the other side.
 
 package sim
 
 import (
 	"encoding/binary"
+	"slices"
 	"strconv"
 )
 
@@ -78,10 +77,8 @@ func putMessage(m *Message) {
 }
 
 func kindOf(name string) int {
-	for i, each := range kinds {
-		if each == name {
-			return i
-		}
+	if i := slices.Index(kinds, name); i >= 0 {
+		return i
 	}
 	panic("sim: the type of a message must be one of the peer's kinds, but is " + strconv.Quote(name))
 }

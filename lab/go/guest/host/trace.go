@@ -8,6 +8,7 @@ package host
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -95,12 +96,7 @@ func openHandler(id int, reply reflect.Value) {
 }
 
 func closeHandler(id int) {
-	for i, each := range replies {
-		if each.id == id {
-			replies = append(replies[:i], replies[i+1:]...)
-			break
-		}
-	}
+	replies = slices.DeleteFunc(replies, func(each *openReply) bool { return each.id == id })
 	record("reply", id, "", 0)
 }
 

@@ -1,5 +1,3 @@
-//go:build faketime
-
 // This file is added to package os/exec. The programs that a tester starts are linked into the test.
 
 package exec

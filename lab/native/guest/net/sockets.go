@@ -1,5 +1,3 @@
-//go:build faketime
-
 // This file is added to package net. It keeps Unix sockets in memory, for the tester of 2026. Other
 // listeners, such as a profiler's, never get a connection.
 

@@ -1,5 +1,3 @@
-//go:build faketime
-
 // This file is added to package os. A test runs in an empty directory, so that its log files do not
 // land in the user's sources and runs do not meet. It can still read the package's files.
 

@@ -1,5 +1,3 @@
-//go:build faketime
-
 // This file replaces runtime/time_fake.go. Time passes when code is charged for its work, and when
 // every goroutine waits.
 

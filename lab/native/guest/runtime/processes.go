@@ -1,5 +1,3 @@
-//go:build faketime
-
 // This file is added to package runtime. The tester of 2026 starts each server as a process. Here a
 // process is a set of goroutines that can be stopped permanently. Process 0 is the test.
 
