@@ -82,7 +82,7 @@ const ADDED = {
 export function patchedLibrary(
   toolchain: Pick<Toolchain, 'version' | 'root'>,
 ): ReadonlyMap<string, string> {
-  const overlay = patchLibrary(toolchain, PATCHES, ADDED);
+  const overlay = patchLibrary(toolchain, [PATCHES], ADDED);
   // With one thread, atomic operations are plain ones, and a call costs more than they do.
   const onIntegers = /go:noinline(?=\r?\nfunc \w+\(\w+ \*u?int)/g;
   const atomics = readLibraryFile(toolchain, ATOMICS).replaceAll(onIntegers, '');

@@ -17,27 +17,19 @@ function patched(files: Record<string, string>, code = 'hook();'): Record<string
     writeFileSync(join(root, 'src', path), text);
   }
   const patches = { 'runtime/alg.go': [['func seed() {', `$& ${code}`]] } as const;
-  const overlay = [...patchLibrary({ version: 'go1.99', root }, patches, {})];
+  const overlay = [...patchLibrary({ version: 'go1.99', root }, [patches], {})];
   const named = overlay.map(([path, text]) => [relative(join(root, 'src'), path), text]);
   return Object.fromEntries(named.filter(([path]) => path in files));
 }
 
 test.each([
-  ['has other parameters', 'runtime/alg.go', 'func seed(n interface{}) bool {'],
-  ['is in another file', 'runtime/hash.go', 'func seed() {'],
-  ['is exported by a part of the runtime', 'internal/runtime/maps/alg.go', 'func Seed() {'],
-])('a function is patched if it %s', (_, path, head) => {
-  const files = {
-    'runtime/alg.go': '',
-    'runtime/alg_test.go': 'func seed() {',
-    [path]: `${head}\n}`,
-  };
-  expect(patched(files)).toEqual({ [path]: `${head} hook();\n}` });
-});
-
-test('a function that is in several files is not guessed', () => {
-  const files = { 'runtime/a.go': 'func seed() {\n', 'runtime/b.go': 'func seed() {\n' };
-  expect(() => patched(files)).toThrow('go1.99 is not supported');
+  ['is missing', { 'runtime/alg.go': 'func seed(n int) {' }, 'does not contain "func seed() {"'],
+  ['occurs twice', { 'runtime/alg.go': 'func seed() {\n'.repeat(2) }, 'exactly once'],
+  ['is in another file', { 'runtime/hash.go': 'func seed() {' }, 'alg.go cannot be read'],
+])('a release is rejected if the text to patch %s', (_, files, reason) => {
+  expect(() => patched(files)).toThrow(
+    new RegExp(`^go1.99 is not supported: .*${RegExp.escape(reason)}`),
+  );
 });
 
 test.each([

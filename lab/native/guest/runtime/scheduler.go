@@ -1,5 +1,3 @@
-//go:build faketime
-
 // This file is added to package runtime. One thread runs the program's goroutines, in an order that
 // the seed decides. The runtime's own goroutines stay in the usual queues, and go first.
 //
@@ -259,7 +257,7 @@ func simNext() *g {
 			simRunnable.insert(simRunnable.tail.ptr(), simHeld.remove(nil))
 		}
 		simIsFiring = true
-		simRunTimers(pp)
+		pp.timers.check(faketime, nil)
 		simIsFiring = false
 		if simRunnable.length == 0 {
 			continue
