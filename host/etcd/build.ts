@@ -3,8 +3,8 @@
  * is compiled as if it were a package of that module, so the module's requirements, replacements and
  * vendor directory apply, and none of its files change.
  */
-import { readdirSync, readFileSync } from 'node:fs';
-import { basename, delimiter, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { getEnvironmentData } from 'node:worker_threads';
 import { shareWithWorkers } from '../../lib/node/inheritance.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -14,6 +14,7 @@ import { findGo, shippedPath } from '../toolchain/go.ts';
 import {
   findLibrary,
   findWorkspace,
+  goFilesIn,
   listPackages,
   sourceFiles,
   sourceKey,
@@ -75,7 +76,7 @@ export function buildAdapter(request: BuildRequest): Build {
 
 function buildNow({ directory, env, library: wanted }: BuildRequest): Build {
   const workspace = findWorkspace({ source: 'etcdPeer', directory, env });
-  const library = findLibrary(
+  const { ImportPath: library } = findLibrary(
     workspace,
     wanted === undefined ? LIBRARIES : [wanted],
     wanted ?? 'etcd/raft',
@@ -85,8 +86,8 @@ function buildNow({ directory, env, library: wanted }: BuildRequest): Build {
   const minor = minorOf(library, sourceFiles(packages.slice(-1)));
   const compilation = adapterCompilation(workspace, library, minor);
   const key = compilationKey(compilation, sourceKey(packages));
-  const { path } = findCached(key) ?? storeCached(key, '', compileAdapter(compilation));
-  return { program: path, minor, library: packages.at(-1)!.Dir!, files: sourceFiles(packages) };
+  const program = findCached(key) ?? storeCached(key, '', compileAdapter(compilation));
+  return { program, minor, library: packages.at(-1)!.Dir!, files: sourceFiles(packages) };
 }
 
 /** Reads the library's `files`, because a fork may have any import path and version number. */
@@ -112,7 +113,11 @@ function adapterCompilation(workspace: Workspace, library: string, minor: Minor)
     command: ['build', '-buildvcs=false'],
     target: `${ownPath}/etcd`,
     overlay: new Map(
-      readSources(library, ownPath, minor).map(([file, text]) => [join(root, file), text]),
+      ['', 'etcd'].flatMap((folder) =>
+        goFilesIn(join(shippedPath('host/go'), folder))
+          .filter(([name]) => !name.startsWith('api_') || API_FILES[minor].includes(name))
+          .map(([name, text]) => [join(root, folder, name), adapted(text, library, ownPath)]),
+      ),
     ),
   };
 }
@@ -130,24 +135,10 @@ function compileAdapter(compilation: Compilation): Uint8Array {
   });
 }
 
-/** Returns the Go sources by relative path, with the import paths that the build needs. */
-function readSources(
-  library: string,
-  ownPath: string,
-  minor: Minor,
-): readonly (readonly [string, string])[] {
-  const root = shippedPath('host/go');
-  const isUsed = (file: string): boolean =>
-    !file.includes('api_') || API_FILES[minor].includes(basename(file));
-  return ['', 'etcd']
-    .flatMap((folder) => readdirSync(join(root, folder)).map((name) => join(folder, name)))
-    .filter((file) => file.endsWith('.go') && !file.endsWith('_test.go') && isUsed(file))
-    .toSorted()
-    .map((file) => [
-      file,
-      readFileSync(join(root, file), 'utf8')
-        .replace(/^\/\/go:build .*etcd.*/, '')
-        .replaceAll(`"${LIBRARIES[0]}`, () => `"${library}`)
-        .replaceAll(`"${PACKAGE}"`, () => `"${ownPath}"`),
-    ]);
+/** Gives a source of the adapter the import paths that the build needs. */
+function adapted(text: string, library: string, ownPath: string): string {
+  return text
+    .replace(/^\/\/go:build .*etcd.*/, '')
+    .replaceAll(`"${LIBRARIES[0]}`, () => `"${library}`)
+    .replaceAll(`"${PACKAGE}"`, () => `"${ownPath}"`);
 }

@@ -13,6 +13,7 @@ import { Ports } from './ports.ts';
 
 const compile = jest.fn();
 jest.mock('../toolchain/compile.ts', () => ({
+  ...jest.requireActual('../toolchain/compile.ts'),
   compile,
   compilationKey: () => 'never-stored',
   announceBuild() {},

@@ -5,12 +5,20 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
-import { findCached, type Cached } from '../toolchain/cache.ts';
-import { announceBuild, compilationKey, compile, type Compilation } from '../toolchain/compile.ts';
+import { findCached } from '../toolchain/cache.ts';
+import {
+  announceBuild,
+  compilationKey,
+  compile,
+  compileFailure,
+  OUR_FAULT,
+  type Compilation,
+} from '../toolchain/compile.ts';
 import { findGo, shippedPath, type GoContext } from '../toolchain/go.ts';
 import {
   findLibrary,
   findWorkspace,
+  goFilesIn,
   listPackages,
   sourceFiles,
   type GoPackage,
@@ -24,12 +32,12 @@ import {
 } from '../toolchain/scheduling-points.ts';
 import { applyEdits, importsOf, tokenise, type Edit } from '../toolchain/tokens.ts';
 import {
-  goFilesIn,
   guestCompilation,
   REVISION,
   sharedFiles,
   storeGuest,
   WASM,
+  type Insertions,
 } from './compilation.ts';
 import { findApplication, STAGED_GLUE } from './glue.ts';
 import { FOREIGN, Ports, type CompileError, type Sources } from './ports.ts';
@@ -57,7 +65,8 @@ export interface BuildRequest extends GoContext {
 }
 
 export interface Build {
-  readonly program: Cached;
+  /** The path of the WebAssembly module. */
+  readonly program: string;
   /** The absolute paths of the files that reports name, by their paths in stack traces. */
   readonly files: Readonly<Record<string, string>>;
   /** What crashes and stalls call those files and the adapter's, by the same paths. */
@@ -70,7 +79,7 @@ export interface Build {
 
 /** The import path of guest/sim. */
 const SIM = 'raftsim/sim';
-/** The language of packages outside a module, and the defaults of their runtime. */
+/** The language of guest/sim and of packages outside a module, and the defaults of their runtime. */
 const [GOPATH_LANGUAGE, GOPATH_DEFAULTS] = ['1.21', '1.20'];
 
 /** Servers share no generator here, so a constant seed would give them all the same timeouts. */
@@ -78,9 +87,6 @@ const MAIN =
   '//go:debug randseednop=1\n//go:debug randautoseed=1\npackage main\n\nfunc main() {}\n';
 
 type Files = readonly (readonly [name: string, content: string | Uint8Array])[];
-
-/** What is inserted: nothing, scheduling points, or also the calls that trace the library. */
-type Insertions = 'none' | 'scheduling' | 'all';
 
 /**
  * Throws RaftSimError: E_USAGE if Go, the library or a package is missing, E_SYNTAX if they do not
@@ -175,7 +181,7 @@ export function buildAdapter(request: BuildRequest): Build {
     return { ...guest, command: [...guest.command, ...flags] };
   };
   const key = compilationKey(compilationOf('none'), REVISION);
-  const compileNow = (): Cached => {
+  const compileNow = (): string => {
     announceBuild(glue?.path ?? library, toolchain);
     for (const each of packages) if (each.GoFiles === undefined) ports.portDependency(each, []);
     let compiled = compile(compilationOf('all'));
@@ -207,8 +213,7 @@ export function buildAdapter(request: BuildRequest): Build {
         throw compileError(request, listed, unedited.messages, advice);
       }
       compiled = compile(compilationOf('scheduling'));
-      const hint = 'It compiles without the scheduling points, so this is a bug in raft-sim.';
-      if ('messages' in compiled) throw compileError(request, listed, compiled.messages, hint);
+      if ('messages' in compiled) throw compileError(request, listed, compiled.messages, OUR_FAULT);
       process.stderr.write(
         `warning: reports will not name the lines that change the view or reply, because ${library} does not compile with the calls that trace them. This is a bug in raft-sim.\n`,
       );
@@ -255,15 +260,8 @@ function errorsIn(each: GoPackage, messages: string): readonly CompileError[] {
 }
 
 function libraryDirectory(workspace: Workspace, library: string): string {
-  const [listed] = listPackages(workspace, ['-find', '--', library]);
-  if (listed?.Error !== undefined)
-    findLibrary(
-      workspace,
-      [library],
-      library,
-      `Run 'go get ${library}' in a Go module, or name another directory.`,
-    );
-  return listed!.Dir!;
+  const hint = `Run 'go get ${library}' in a Go module, or name another directory.`;
+  return findLibrary(workspace, [library], library, hint).Dir!;
 }
 
 function readAdapter({ source, adapter }: BuildRequest): readonly (readonly [string, string])[] {
@@ -403,11 +401,5 @@ function compileError(
       return directory === undefined ? all : join(directory, name.replace(FOREIGN, '.go'));
     })
     .replaceAll(/\s*\n\s*/g, '; ');
-  return new RaftSimError('E_SYNTAX', {
-    source,
-    found,
-    expected: 'Go that compiles for GOOS=wasip1',
-    message: `${source}: cannot compile: ${found}`,
-    hint,
-  });
+  return compileFailure(source, found, hint);
 }

@@ -1,9 +1,8 @@
 /** What all guests have in common when they are compiled to WebAssembly. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { storeCached, type Cached } from '../toolchain/cache.ts';
+import { storeCached } from '../toolchain/cache.ts';
 import type { Compilation } from '../toolchain/compile.ts';
 import { shippedPath, type GoContext, type Toolchain } from '../toolchain/go.ts';
+import { goFilesIn } from '../toolchain/packages.ts';
 import { restructure } from './control-flow.ts';
 import { patchedLibrary } from './runtime-patches.ts';
 
@@ -20,13 +19,8 @@ const COMMAND = [
   '-ldflags=-buildid=',
 ];
 
-/** Returns the name and the text of each file in `directory` that is Go but not a test. */
-export function goFilesIn(directory: string): readonly (readonly [string, string])[] {
-  return readdirSync(directory)
-    .filter((name) => /(?<!_test)\.go$/.test(name))
-    .toSorted()
-    .map((name) => [name, readFileSync(join(directory, name), 'utf8')]);
-}
+/** What is inserted: nothing, scheduling points, or also the calls that trace the user's code. */
+export type Insertions = 'none' | 'scheduling' | 'all';
 
 /** Returns the files of guest/shared as part of the package `name`. */
 export function sharedFiles(name: string): readonly (readonly [string, string])[] {
@@ -52,7 +46,7 @@ export function guestCompilation(
   return { source, directory, env, toolchain, command: COMMAND, target, overlay, tree };
 }
 
-/** Optimises a compiled guest, and stores it. Throws RaftSimError E_WRITE. */
-export function storeGuest(key: string, program: Uint8Array): Cached {
+/** Optimises and stores a compiled guest, and returns its path. Throws RaftSimError E_WRITE. */
+export function storeGuest(key: string, program: Uint8Array): string {
   return storeCached(key, '.wasm', restructure(program));
 }

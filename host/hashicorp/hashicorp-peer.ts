@@ -10,7 +10,7 @@ import { buildPeer, type CallMessage } from '../goroutines/goroutine-peer.ts';
 import { GoroutineServer } from '../goroutines/server.ts';
 import type { Kinds } from '../goroutines/messages.ts';
 import { shippedPath } from '../toolchain/go.ts';
-import { findLibrary, findWorkspace, listPackages } from '../toolchain/packages.ts';
+import { findLibrary, findWorkspace } from '../toolchain/packages.ts';
 import { tokenise } from '../toolchain/tokens.ts';
 import { describeUncalled } from '../toolchain/uncalled.ts';
 import { defectRecogniser, unfixedDefects } from './defects.ts';
@@ -304,8 +304,7 @@ function findSources(
 ): { library: string; origin: string } {
   const workspace = findWorkspace({ source: SOURCE, directory, env });
   const hint = `Run \`go get ${LIBRARY}\` in a Go module, or install Debian's golang-github-hashicorp-raft-dev and use a directory outside any module.`;
-  findLibrary(workspace, [LIBRARY], 'hashicorp/raft', hint);
-  const library = listPackages(workspace, ['-find', LIBRARY])[0]!.Dir!;
+  const library = findLibrary(workspace, [LIBRARY], 'hashicorp/raft', hint).Dir!;
   const how = workspace.module === null ? ' (GOPATH, as no Go module encloses the project)' : '';
   return { library, origin: library + how };
 }

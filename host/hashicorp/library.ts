@@ -2,10 +2,9 @@
  * Reads the sources of the user's hashicorp/raft: which features it has, and whether the private
  * fields that the view needs are as expected. The public API would block or take locks.
  */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { OptionValue } from '../../contract/index.ts';
 import { didYouMean, RaftSimError } from '../../lib/errors.ts';
+import { goFilesIn } from '../toolchain/packages.ts';
 
 export const SOURCE = 'hashicorpPeer';
 
@@ -40,8 +39,8 @@ export type Declarations = ReadonlyMap<string, string>;
 /** Reads the Go files in `directory`. It relies on the layout that gofmt gives a declaration. */
 export function readDeclarations(directory: string): Declarations {
   const found = new Map<string, string>();
-  for (const name of readdirSync(directory).filter((each) => /(?<!_test)\.go$/.test(each))) {
-    const text = readFileSync(join(directory, name), 'utf8').replaceAll(/\/\/.*|\r/g, '');
+  for (const [, source] of goFilesIn(directory)) {
+    const text = source.replaceAll(/\/\/.*|\r/g, '');
     for (const [, type, body = ''] of text.matchAll(/^type (\w+)(?: struct \{\n([^]*?)^\})?/gm)) {
       found.set(type!, '');
       for (const [, fields, rest] of body.matchAll(/^\t(\w+(?:, \w+)*)([^`\n]*)/gm)) {

@@ -15,13 +15,6 @@ import { cacheFolder } from '../../lib/node/cache-folder.ts';
 const MAX_BYTES = 512 << 20;
 const DAY_MS = 86_400_000;
 
-export interface Cached {
-  /** Absolute. */
-  readonly path: string;
-  /** Sixteen hexadecimal digits of the SHA-256 of the content. */
-  readonly digest: string;
-}
-
 export function cacheDirectory(): string {
   return cacheFolder('go', homedir());
 }
@@ -37,17 +30,16 @@ function digestOf(content: Uint8Array): string {
   return createHash('sha256').update(content).digest('hex').slice(0, 16);
 }
 
-/** Returns the intact program that was stored under `key`, or null. */
-export function findCached(key: string): Cached | null {
+/** Returns the path of the intact program that was stored under `key`, or null. */
+export function findCached(key: string): string | null {
   const cache = cacheDirectory();
   for (const name of fs.existsSync(cache) ? fs.readdirSync(cache) : []) {
     if (!name.startsWith(`${key}-`)) continue;
     const path = join(cache, name);
     try {
-      const digest = digestOf(fs.readFileSync(path));
-      if (!name.startsWith(`${key}-${digest}`)) continue;
+      if (!name.startsWith(`${key}-${digestOf(fs.readFileSync(path))}`)) continue;
       touch(path);
-      return { path, digest };
+      return path;
     } catch {
       // Another process has deleted it.
     }
@@ -55,10 +47,9 @@ export function findCached(key: string): Cached | null {
   return null;
 }
 
-/** Stores an executable file. Throws RaftSimError E_WRITE if the cache cannot be written. */
-export function storeCached(key: string, extension: string, content: Uint8Array): Cached {
-  const digest = digestOf(content);
-  const path = join(cacheDirectory(), `${key}-${digest}${extension}`);
+/** Stores an executable file, and returns its path. Throws RaftSimError E_WRITE if the cache cannot be written. */
+export function storeCached(key: string, extension: string, content: Uint8Array): string {
+  const path = join(cacheDirectory(), `${key}-${digestOf(content)}${extension}`);
   const partial = join(cacheDirectory(), `partial-${randomUUID()}`);
   writing(path, () => {
     fs.mkdirSync(dirname(path), { recursive: true });
@@ -66,7 +57,7 @@ export function storeCached(key: string, extension: string, content: Uint8Array)
     fs.renameSync(partial, path);
   });
   prune();
-  return { path, digest };
+  return path;
 }
 
 /** Runs `action`, and reports its error as RaftSimError E_WRITE about the path `source`. */

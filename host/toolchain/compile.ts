@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { printable } from '../../lib/errors.ts';
+import { printable, RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { withoutStepTimeout } from '../../lib/node/program-waits.ts';
 import { cacheDirectory, cacheKey, writing } from './cache.ts';
@@ -81,6 +81,21 @@ export function compile(compilation: Compilation): Compiled {
   } finally {
     rmSync(work, { recursive: true, force: true });
   }
+}
+
+/** The hint for a package that fails to compile only with our insertions. */
+export const OUR_FAULT = 'It compiles without the scheduling points, so this is a bug in raft-sim.';
+
+/** The error for the compiler's messages `found`, which name the user's own files. */
+export function compileFailure(source: string, found: string, hint: string): RaftSimError {
+  return new RaftSimError('E_SYNTAX', {
+    source,
+    path: /^[^\s:]+\.go:\d+(?::\d+)?/.exec(found)?.[0] ?? '',
+    found,
+    expected: 'Go that compiles',
+    message: `${source}: cannot compile: ${found}`,
+    hint,
+  });
 }
 
 function write(path: string, content: string | Uint8Array): string {

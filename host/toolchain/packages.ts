@@ -1,5 +1,5 @@
 /** Asks `go list` where the user's packages are, and which files belong to them. */
-import { readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -95,7 +95,7 @@ export interface GoPackage {
   readonly IgnoredGoFiles?: readonly string[];
   readonly Imports?: readonly string[];
   /** Set if the package cannot be loaded. */
-  readonly Error?: { readonly Err: string; readonly Pos?: string };
+  readonly Error?: { readonly Err: string };
 }
 
 /**
@@ -120,6 +120,14 @@ export function sourceFiles(packages: readonly GoPackage[]): readonly string[] {
   return [...new Set(paths)];
 }
 
+/** Returns the name and the text of each file in `directory` that is Go but not a test. */
+export function goFilesIn(directory: string): readonly (readonly [string, string])[] {
+  return readdirSync(directory)
+    .filter((name) => /(?<!_test)\.go$/.test(name))
+    .toSorted()
+    .map((name) => [name, readFileSync(join(directory, name), 'utf8')]);
+}
+
 /** A digest of the paths, language versions and content of {@link sourceFiles}. */
 export function sourceKey(packages: readonly GoPackage[]): string {
   const versions = packages.map(({ Module }) => Module?.GoVersion ?? '').join();
@@ -130,7 +138,7 @@ export function sourceKey(packages: readonly GoPackage[]): string {
 }
 
 /**
- * Returns the one of the import paths `candidates` that the workspace provides. `name` is what
+ * Returns the package among the import paths `candidates` that the workspace provides. `name` is what
  * errors call the library, and `hint` says how to get it. Throws RaftSimError E_USAGE if there is
  * none, or more than one.
  */
@@ -139,16 +147,16 @@ export function findLibrary(
   candidates: readonly string[],
   name: string,
   hint: string,
-): string {
+): GoPackage {
   const listed = listPackages(workspace, ['-find', '--', ...candidates]);
-  const found = listed.filter((each) => each.Error === undefined).map((each) => each.ImportPath);
+  const found = listed.filter((each) => each.Error === undefined);
   if (found.length === 1) return found[0]!;
   const { source, module, env, directory } = workspace;
   const details = { source, path: 'library', expected: `one copy of ${name}` };
   if (found.length > 1) {
     throw new RaftSimError('E_USAGE', {
       ...details,
-      found: found.join(' and '),
+      found: found.map((each) => each.ImportPath).join(' and '),
       hint: 'Choose one with the option `library`.',
     });
   }

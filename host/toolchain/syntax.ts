@@ -67,7 +67,7 @@ export function parseGo(texts: readonly string[]): readonly (readonly GoNode[])[
   const folder = isPackaged ? 'dist/tree-sitter' : `node_modules/${PARSER_PACKAGE}/wasm`;
   const files = PARSER_FILES.map((name) => join(shippedPath(folder), name));
   const key = cacheKey([SCRIPT, readFileSync(files[2]!), ...texts]);
-  const { path } = findCached(key) ?? storeCached(key, '.json', runParser(files, texts));
+  const path = findCached(key) ?? storeCached(key, '.json', runParser(files, texts));
   return (JSON.parse(readFileSync(path, 'utf8')) as Row[][]).map((rows, i) => {
     const nodes: GoNode[] = [];
     for (const [type, field, from, to, line, position] of rows) {

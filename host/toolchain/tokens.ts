@@ -68,6 +68,16 @@ export function importsOf(tokens: readonly Token[]): readonly Token[] {
   });
 }
 
+/** Separates the tokens by spaces, so that a pattern can match a declaration however it is laid out. */
+export function codeOf(tokens: readonly Token[]): string {
+  return tokens.map(({ text }) => text).join(' ');
+}
+
+/** The tests that a result of {@link codeOf} declares, by the rule of `go test`. */
+export function testsIn(code: string): readonly string[] {
+  return code.match(/(?<=\bfunc )Test(?!\p{Ll})\S*(?= \( (?:\S+ )?\* (?:\S+ \. )?T [,)])/gu) ?? [];
+}
+
 /** Replaces `length` characters at `at`. */
 export interface Edit {
   readonly at: number;

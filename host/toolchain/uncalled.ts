@@ -1,6 +1,5 @@
 /** Names the parts of a Go library's API that its adapter leaves out, so that a pass does not vouch for them. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { goFilesIn } from './packages.ts';
 
 /**
  * Returns a note for reports. It lists `others`, and the exported methods of `type` that are not in
@@ -13,9 +12,8 @@ export function describeUncalled(
   called: readonly string[],
 ): string {
   const method = new RegExp(`^func \\(\\w+ \\*${type}\\) ([A-Z]\\w*)`, 'gm');
-  const methods = readdirSync(directory)
-    .filter((name) => /(?<!_test)\.go$/.test(name))
-    .flatMap((name) => [...readFileSync(join(directory, name), 'utf8').matchAll(method)])
+  const methods = goFilesIn(directory)
+    .flatMap(([, text]) => [...text.matchAll(method)])
     .map(([, name]) => name!)
     .filter((name) => !called.includes(name));
   const rest = methods.length === 0 ? '' : `, nor ${type}'s ${methods.toSorted().join(', ')}`;

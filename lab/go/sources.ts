@@ -9,7 +9,14 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/node/system-errors.ts';
 import type { Edition } from '../api/guest.ts';
 import { LAB_TESTS } from '../suite/index.ts';
-import { importsOf, tokenise, closing, type Token } from '../../host/toolchain/tokens.ts';
+import {
+  closing,
+  codeOf,
+  importsOf,
+  testsIn,
+  tokenise,
+  type Token,
+} from '../../host/toolchain/tokens.ts';
 import { findUpwards } from '../../lib/node/find-upwards.ts';
 
 export interface SourceFile {
@@ -108,7 +115,7 @@ function readGoFiles(directory: string, source: string): readonly SourceFile[] {
         .replace(/^\uFEFF/, '')
         .replaceAll('\r\n', '\n');
       const tokens = tokenise(text);
-      return { path, text, tokens, code: tokens.map((each) => each.text).join(' '), imports: [] };
+      return { path, text, tokens, code: codeOf(tokens), imports: [] };
     });
   } catch (error) {
     const found = describeSystemError(error);
@@ -239,10 +246,6 @@ function courseTestsIn(code: string): readonly string[] {
   const names = testsIn(code).map((name) => name.replace(/3(?=[A-D]$)/, '2'));
   const present = LAB_TESTS.flatMap(({ name }) => (names.includes(name) ? name : []));
   return present.length > 10 ? present : [];
-}
-
-function testsIn(code: string): readonly string[] {
-  return code.match(/(?<=\bfunc )Test\S*(?= \( (?:\S+ )?\* (?:\S+ \. )?T )/g) ?? [];
 }
 
 /** Returns the names of the Go tests in `directory` if it holds a Raft that lacks the course's, or else null. It needs no Go. */

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import type { SourceLocation } from '../../contract/index.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { sharedFiles } from '../../host/goroutines/compilation.ts';
+import { sharedFiles, type Insertions } from '../../host/goroutines/compilation.ts';
 import { traceEdits } from '../../host/goroutines/trace-points.ts';
 import {
   analyseGo,
@@ -15,6 +15,7 @@ import {
   importEdit,
   schedulingEdits,
 } from '../../host/toolchain/scheduling-points.ts';
+import { goFilesIn } from '../../host/toolchain/packages.ts';
 import { functionsIn, type GoFunction } from '../../host/toolchain/syntax.ts';
 import { persisterEdits } from './persister-edits.ts';
 import {
@@ -46,8 +47,8 @@ export interface Staged {
 
 type StagedFile = readonly [path: string, content: string | Uint8Array];
 
-/** What is inserted: nothing, scheduling points, or also the calls that trace the solution. */
-export type Insertions = 'none' | 'scheduling' | 'all';
+/** Begins each of our files, because the student's go.mod may name an earlier version of the language. */
+const LANGUAGE = '//go:build go1.21\n\n';
 
 /**
  * `guest` is the directory of our Go sources. Without insertions, compile errors have their true
@@ -127,10 +128,11 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
       asksToInstall(raft),
     ),
   );
-  for (const [name, text] of sharedFiles('host')) files.set(`${OURS}/host/${name}`, text);
+  for (const [name, text] of sharedFiles('host'))
+    files.set(`${OURS}/host/${name}`, LANGUAGE + text);
   for (const folder of ['host', 'labgob', 'labrpc']) {
-    for (const name of readdirSync(join(guest, folder)).toSorted())
-      files.set(`${OURS}/${folder}/${name}`, readFileSync(join(guest, folder, name), 'utf8'));
+    for (const [name, text] of goFilesIn(join(guest, folder)))
+      files.set(`${OURS}/${folder}/${name}`, LANGUAGE + text);
   }
   for (const [name, text] of moduleFiles(sources)) files.set(name, text);
   const places = all.flatMap(({ path, text }) => helperPlaces(syntax.get(text)!, path));
@@ -256,9 +258,7 @@ function mainFile(
     / SnapshotTerm(?: , \w+)* int/,
   ];
   // Under go test all servers share one generator, so a constant seed still gives them different numbers.
-  return `//go:build go1.21
-
-//go:debug randseednop=1
+  return `${LANGUAGE}//go:debug randseednop=1
 //go:debug randautoseed=1
 package main
 

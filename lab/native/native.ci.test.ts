@@ -188,7 +188,7 @@ describeWithGo("a directory's own tests", () => {
     ['TestTimesOut', 'timeout', 'timeout', /within 30 s$/],
   ])('%s fails at its line', async (name, kind, comment, message) => {
     const site = lineOf(VERDICTS, comment);
-    expect(await runTest(build, name, 1n, { timeoutMs: 30_000 })).toMatchObject({
+    expect(await runTest({ ...build, timeoutMs: 30_000 }, name, 1n)).toMatchObject({
       outcome: 'failed',
       failure: {
         kind,
@@ -267,7 +267,7 @@ describeWithGo("a directory's own tests", () => {
     });
 
     test('by the holder of the lock, if the test only awaits a goroutine of its own', async () => {
-      const { failure } = await runTest(echo, 'TestAwaitsSender', 1n, { timeoutMs: 60_000 });
+      const { failure } = await runTest({ ...echo, timeoutMs: 60_000 }, 'TestAwaitsSender', 1n);
       expect(failure).toMatchObject({ kind: 'deadlock', site: lineOf(ECHO, 'send under lock') });
       expect(failure.details[0]).toContain('a goroutine holds a lock that others wait for');
     });
@@ -420,10 +420,7 @@ describeWithGo("a directory's own tests", () => {
     expect(service.tests).toEqual(['TestAlwaysPasses', 'TestRarelyFails', 'TestRace']);
     // A stored failure holds only its seed, so this must change only on purpose.
     // A run also depends on the release of Go, which a stored failure therefore names.
-    const expected = service.toolchain.startsWith('go1.27')
-      ? 'e32fce16df12923e'
-      : '1aba660356107e32';
-    expect((await runTest(service, 'TestAlwaysPasses', 1n)).hash).toBe(expected);
+    expect((await runTest(service, 'TestAlwaysPasses', 1n)).hash).toBe('e32fce16df12923e');
     const sites = new Set<string>();
     for (let seed = 1n; seed <= sized({ check: 40, nightly: 2000 }); seed++) {
       expect((await runTest(service, 'TestAlwaysPasses', seed)).outcome).toBe('passed');

@@ -58,8 +58,8 @@ export async function runTest(
     const details = { found: `no test ${test}`, expected: `one of ${build.tests.join(', ')}` };
     throw new RaftSimError('E_USAGE', { source: build.directory, ...details });
   }
-  const { timeoutMs = build.timeoutMs, onEvent, isWatched = false } = options;
-  const { args, env } = testCommand({ ...build, timeoutMs }, test, seed);
+  const { onEvent, isWatched = false } = options;
+  const { args, env } = testCommand(build, test, seed);
   const RAFT_SIM_EXPLAIN = isWatched ? '2' : onEvent === undefined ? '' : '1';
   const GORACE = `atexit_sleep_ms=0 exitcode=0${isWatched ? ' report_bugs=0' : ''}`;
   const child = start(build, { args, env: { ...env, RAFT_SIM_EXPLAIN, GORACE } });

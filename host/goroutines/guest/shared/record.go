@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Records which lines act, for ../../symbols.ts. That must not change the run, so it has a buffer of
 // its own, never blocks, and neither creates nor iterates over a map: both draw random numbers.
 

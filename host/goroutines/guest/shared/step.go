@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // The files of this directory are added to the package of each kind of guest, which provides step
 // and isBlocked. ../../machine.ts calls the exported functions.
 

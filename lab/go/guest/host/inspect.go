@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Reads the server's fields by reflection. It takes no lock, calls no method of the solution and
 // runs no other goroutine, so it does not change the run.
 

@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Lets a pause outlast inputs, and records what ../../pauses.ts needs to report one.
 
 package host

@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Records which lines of the solution act, for ../../trace.ts, under the rules in
 // host/goroutines/guest/shared/record.go.
 

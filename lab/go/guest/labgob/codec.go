@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // A fast path for gob's wire format. encoding/gob compiles a decoder and describes its types anew
 // for each stream, and every RPC and every persist is a new stream. This does that work once per
 // type. It gives up on whatever it does not know, and the caller then uses encoding/gob.

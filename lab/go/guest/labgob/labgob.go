@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Package labgob replaces the course's wrapper around encoding/gob. It writes the same bytes, so
 // size limits mean the same, but it avoids gob's set-up cost for common types (see codec.go).
 package labgob

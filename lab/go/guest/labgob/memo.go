@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Solutions encode their whole log at every persist, although it rarely changes except at the end.
 // A memo keeps the encoding of a long slice, so that only the changed items are encoded again.
 

@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Package labrpc replaces the course's network with the simulator's.
 package labrpc
 
