@@ -1,7 +1,5 @@
 /** Runs etcd/raft, or a fork of it, as a peer. The Go side is in host/go/etcd. */
 import { spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { DesignChoice, OptionValue, Peer } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -10,13 +8,14 @@ import { processPeer } from '../process-peer.ts';
 import { describeUncalled } from '../toolchain/uncalled.ts';
 import { buildAdapter } from './build.ts';
 import { recogniserFor } from './defects.ts';
-import { checkFeatures, optionsFor, type EtcdFeatures } from './features.ts';
+import { FEATURES, optionsFor, type EtcdFeatures } from './features.ts';
 import { claims, contentOf, describe, digest, KINDS, type EtcdMessage } from './messages.ts';
 import {
   declarationsIn,
   DESIGN_MEMBERS,
   type DesignDeclarations,
 } from '../options/declarations.ts';
+import { checkLibraryOptions, toPath } from '../options/library-options.ts';
 
 /** A fork declares how its design differs from the library's. */
 export interface EtcdOptions extends DesignDeclarations {
@@ -84,8 +83,7 @@ export function etcdPeer(options: EtcdOptions = {}): Peer<unknown, EtcdMessage> 
   checkOptions(options);
   const { directory = '.', features = {}, config, env = {}, name = 'etcd' } = options;
   const flags = options.deferInputs === false ? ['-every-input'] : [];
-  const path = directory instanceof URL ? fileURLToPath(directory) : directory;
-  const request = { directory: resolve(path), library: options.library, env };
+  const request = { directory: toPath(directory), library: options.library, env };
   const { program, minor, library, files } = buildAdapter(request);
   const args = config === undefined ? [] : [JSON.stringify(config)];
   if (config !== undefined) checkConfig(program, args);
@@ -154,20 +152,9 @@ function checkOptions(options: EtcdOptions): void {
     'name',
   ];
   const check = argumentsOf('etcdPeer').known(options, [...own, ...DESIGN_MEMBERS]);
-  const { directory = '.', library = '', features = {}, config = {}, env = {} } = options;
-  const { name = '', deferInputs = true, reuseIds = false } = options;
+  const { library = '', deferInputs = true, reuseIds = false, design = [] } = options;
   check.that('deferInputs', deferInputs, typeof deferInputs === 'boolean', 'true or false');
   check.that('reuseIds', reuseIds, typeof reuseIds === 'boolean', 'true or false');
-  if (!(directory instanceof URL)) check.text('directory', directory);
-  check.text('library', library).text('name', name);
-  check
-    .object('config', config)
-    .object('env', env)
-    .list('design', options.design ?? []);
-  checkFeatures(features);
-  for (const field of Object.keys(config)) {
-    // Go matches the names of fields without regard to case.
-    const isReserved = RESERVED_FIELDS.some((each) => each.toLowerCase() === field.toLowerCase());
-    check.that('config', field, !isReserved, 'a field that the adapter or `features` does not set');
-  }
+  check.text('library', library).list('design', design);
+  checkLibraryOptions(check, options, FEATURES, RESERVED_FIELDS);
 }

@@ -73,7 +73,7 @@ const UNLIMITED = 2 ** 32 - 1;
  * A schedule that does not name a feature gets its default, so the default of a new feature must be
  * what the adapter did before. A value that ends most of its runs in a known bug is drawn rarely.
  */
-const FEATURES = {
+export const FEATURES = {
   preVote: { default: true, tries: BOTH },
   checkQuorum: { default: true, tries: BOTH },
   leaseReads: { default: false },
@@ -109,20 +109,6 @@ const SINCE_36: readonly Feature[] = [
   'validateChanges',
   'holdVoteRequests',
 ];
-
-/** Throws RaftSimError E_USAGE if a feature is unknown or has an invalid value. */
-export function checkFeatures(features: Partial<EtcdFeatures>): void {
-  const check = argumentsOf('etcdPeer').known(features, FEATURES, 'features');
-  for (const [feature, value] of Object.entries(features)) {
-    if (value === undefined) continue;
-    const { default: plain, tries = [] }: OptionSpecs[string] = FEATURES[feature as Feature];
-    const path = `features.${feature}`;
-    if (typeof plain === 'number') check.integer(path, value, 0, Number.MAX_SAFE_INTEGER);
-    else if (typeof plain === 'string') {
-      check.that(path, value, tries.includes(value), `one of ${tries.join(', ')}`);
-    } else check.that(path, value, typeof value === 'boolean', 'true or false');
-  }
-}
 
 /**
  * Returns the peer's options. All versions have the same ones, so that they can replay each other's

@@ -1,7 +1,6 @@
 /** Runs hashicorp/raft, or a fork of it, as a peer. The Go side is in ./adapter. */
 import { readFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname } from 'node:path';
 import type { OptionSpec, OptionSpecs, OptionValue, Peer, Service } from '../../contract/index.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -21,6 +20,7 @@ import {
   DESIGN_MEMBERS,
   type DesignDeclarations,
 } from '../options/declarations.ts';
+import { checkLibraryOptions, toPath } from '../options/library-options.ts';
 
 /** The ways to configure and drive the library. A campaign varies those that the version has. */
 export interface HashicorpFeatures {
@@ -284,10 +284,6 @@ function callsVerifyLeader(file: string): boolean {
   );
 }
 
-function toPath(path: string | URL): string {
-  return resolve(path instanceof URL ? fileURLToPath(path) : path);
-}
-
 function describeUnused(library: string, features: Partial<HashicorpFeatures>): string {
   const isPinnedOff = (name: string): boolean =>
     (name === 'VerifyLeader' && features.barrierReads === true) ||
@@ -340,34 +336,7 @@ function optionsOf(
 function checkOptions(options: HashicorpOptions): void {
   const own = ['directory', 'application', 'service', 'features', 'config', 'env', 'name'];
   const check = argumentsOf(SOURCE).known(options, [...own, ...DESIGN_MEMBERS]);
-  const {
-    directory = '.',
-    features = {},
-    config = {},
-    env = {},
-    name = '',
-    application = '',
-  } = options;
-  if (!(directory instanceof URL)) check.text('directory', directory);
+  const { application = '' } = options;
   if (!(application instanceof URL)) check.text('application', application);
-  check
-    .text('name', name)
-    .known(features, FEATURES, 'features')
-    .object('config', config)
-    .object('env', env);
-  for (const [feature, value] of Object.entries(features)) {
-    const [path, range] = [`features.${feature}`, RANGES[feature]];
-    if (value === undefined) continue;
-    if (range !== undefined) check.integer(path, value, ...range);
-    else if (feature !== 'fsm')
-      check.that(path, value, typeof value === 'boolean', 'true or false');
-    else {
-      const isKnown = STATE_MACHINES.some((each) => each === value);
-      check.that(path, value, isKnown, `one of ${STATE_MACHINES.join(', ')}`);
-    }
-  }
-  for (const field of Object.keys(config)) {
-    const isFree = !RESERVED_FIELDS.includes(field);
-    check.that('config', field, isFree, 'a field that the adapter or `features` does not set');
-  }
+  checkLibraryOptions(check, options, FEATURES, RESERVED_FIELDS, RANGES);
 }
