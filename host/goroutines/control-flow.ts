@@ -6,7 +6,7 @@
  * to run, and slow for V8 to optimise. Here jumps become branches and loops. A table remains only
  * for resuming, at the start of the function and of each loop that has several entries.
  */
-import { Cursor, encodeLeb128, readSections, SECTION } from '../wasm/module/binary.ts';
+import { Cursor, encodeLeb128, readSections, replaceBodies } from '../wasm/module/binary.ts';
 import { skipInstruction } from '../wasm/module/instructions.ts';
 
 const [UNREACHABLE, BLOCK, LOOP, IF, END] = [0x00, 0x02, 0x03, 0x04, 0x0b];
@@ -50,22 +50,12 @@ interface GoFunction {
  * have the expected form is left as it is.
  */
 export function restructure(bytes: Uint8Array): Uint8Array {
-  const code = readSections(bytes).find(({ id }) => id === SECTION.code);
   const deferReturn = functionNamed(bytes, 'runtime.deferreturn');
-  if (code === undefined || deferReturn === null) return bytes;
-  const cursor = new Cursor(bytes, code.from);
-  const count = cursor.count();
-  const parts: Uint8Array[] = [Uint8Array.from(encodeLeb128(count))];
-  for (let left = count; left > 0; left--) {
-    const size = cursor.count();
-    const body = bytes.subarray(cursor.at, (cursor.at += size));
+  if (deferReturn === null) return bytes;
+  return replaceBodies(bytes, (body) => {
     const parsed = parse(body, deferReturn);
-    const rebuilt = parsed === null ? body : new Writer(parsed).write();
-    parts.push(Uint8Array.from(encodeLeb128(rebuilt.length)), rebuilt);
-  }
-  const content = Buffer.concat(parts);
-  const head = Uint8Array.of(SECTION.code, ...encodeLeb128(content.length));
-  return Buffer.concat([bytes.subarray(0, code.start), head, content, bytes.subarray(code.to)]);
+    return parsed && new Writer(parsed).write();
+  });
 }
 
 /** Looks a function's index up in the name section. */

@@ -1,6 +1,6 @@
 /**
- * Reads the sections and export signatures of a WebAssembly binary, which the host inspects before
- * it runs a module.
+ * Reads and replaces the sections of a WebAssembly binary, which the host inspects and rewrites
+ * before it runs a module.
  */
 
 /** Section IDs, named as in the specification. Custom sections have ID 0. */
@@ -77,6 +77,51 @@ export function readSections(bytes: Uint8Array): readonly Section[] {
   return sections;
 }
 
+/** Reads the items of a section. An absent one has none. */
+export function readItems<T>(bytes: Uint8Array, id: number, read: (cursor: Cursor) => T): T[] {
+  const section = readSections(bytes).find((each) => each.id === id);
+  if (section === undefined) return [];
+  const cursor = new Cursor(bytes, section.from);
+  return Array.from({ length: cursor.count() }, () => read(cursor));
+}
+
+/** The body of each function, without its size. */
+export function readBodies(bytes: Uint8Array): readonly Uint8Array[] {
+  return readItems(bytes, SECTION.code, (cursor) => {
+    const size = cursor.count();
+    return bytes.subarray(cursor.at, (cursor.at += size));
+  });
+}
+
+/** Returns the module with the bodies that `rewrite` returns. It returns null to keep one. */
+export function replaceBodies(
+  bytes: Uint8Array,
+  rewrite: (body: Uint8Array, number: number) => Uint8Array | null,
+): Uint8Array {
+  const before = readBodies(bytes);
+  const bodies = before.map((body, number) => rewrite(body, number) ?? body);
+  if (bodies.every((body, number) => body === before[number])) return bytes;
+  const sized = bodies.flatMap((body) => [encodeLeb128(body.length), body]);
+  return replaceSection(bytes, SECTION.code, concat([encodeLeb128(bodies.length), ...sized]));
+}
+
+/** Returns the module with another content of a section that it has. */
+export function replaceSection(bytes: Uint8Array, id: number, content: Uint8Array): Uint8Array {
+  const { start, to } = readSections(bytes).find((each) => each.id === id)!;
+  const head = [id, ...encodeLeb128(content.length)];
+  return concat([bytes.subarray(0, start), head, content, bytes.subarray(to)]);
+}
+
+export function concat(parts: readonly ArrayLike<number>[]): Uint8Array {
+  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const part of parts) {
+    all.set(part, at);
+    at += part.length;
+  }
+  return all;
+}
+
 /** Encodes an unsigned number in LEB128. */
 export function encodeLeb128(value: number): readonly number[] {
   const bytes: number[] = [];
@@ -101,24 +146,17 @@ const FUNCTION = 0;
  * JavaScript API does not expose. `bytes` must be a valid module that imports only functions.
  */
 export function readSignatures(bytes: Uint8Array): ReadonlyMap<string, string> {
-  const sections = readSections(bytes);
-  const within = <T>(id: number, read: (cursor: Cursor) => T): readonly T[] => {
-    const section: Section | undefined = sections.find((each) => each.id === id);
-    if (section === undefined) return [];
-    const cursor = new Cursor(bytes, section.from);
-    return Array.from({ length: cursor.count() }, () => read(cursor));
-  };
-  const types = within(SECTION.type, readType);
+  const types = readItems(bytes, SECTION.type, readType);
   const functions = [
-    ...within(SECTION.import, (cursor) => {
+    ...readItems(bytes, SECTION.import, (cursor) => {
       cursor.name();
       cursor.name();
       cursor.byte();
       return cursor.count();
     }),
-    ...within(SECTION.function, (cursor) => cursor.count()),
+    ...readItems(bytes, SECTION.function, (cursor) => cursor.count()),
   ];
-  const exported = within(SECTION.export, (cursor): readonly [string, string][] => {
+  const exported = readItems(bytes, SECTION.export, (cursor): readonly [string, string][] => {
     const name = cursor.name();
     const kind = cursor.byte();
     const number = cursor.count();

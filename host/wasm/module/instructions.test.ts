@@ -1,18 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { CODE, tinyModule } from '../testing/tiny-module.ts';
-import { SECTION, readSections } from './binary.ts';
 import { findForbidden } from './instructions.ts';
 
-function found(bytes: Uint8Array): string | null {
-  return findForbidden(
-    bytes,
-    readSections(bytes).find(({ id }) => id === SECTION.code)!,
-  );
-}
-
 const after = (...code: readonly number[]): string | null =>
-  found(tinyModule({ step: [...code, ...CODE.return(8)] }));
+  findForbidden(tinyModule({ step: [...code, ...CODE.return(8)] }));
 
 describe('rejects forbidden instructions', () => {
   test.each([
@@ -45,6 +37,6 @@ describe('skips operands that look like forbidden instructions', () => {
 test.each(['examples/wasm/raft.wasm', 'node_modules/playwright-core/lib/webp_codec.wasm'])(
   'scanning %s finds no unknown instruction',
   (path) => {
-    expect(found(readFileSync(path))).toBeNull();
+    expect(findForbidden(readFileSync(path))).toBeNull();
   },
 );

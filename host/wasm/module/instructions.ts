@@ -2,7 +2,7 @@
  * Scans a module for instructions that are nondeterministic, or that keep state outside the memory
  * and the globals.
  */
-import { Cursor, type Section } from './binary.ts';
+import { Cursor, readBodies } from './binary.ts';
 
 /** What a module may not do. */
 export type Forbidden =
@@ -59,16 +59,14 @@ function range(from: number, to: number, operands: string): [number, string][] {
 }
 
 /** Returns the first forbidden operation in the code section, or null. */
-export function findForbidden(bytes: Uint8Array, { from }: Section): Forbidden | null {
-  const cursor = new Cursor(bytes, from);
-  for (let functions = cursor.count(); functions > 0; functions--) {
-    const size = cursor.count();
-    const end = cursor.at + size;
+export function findForbidden(bytes: Uint8Array): Forbidden | null {
+  for (const body of readBodies(bytes)) {
+    const cursor = new Cursor(body);
     for (let locals = cursor.count(); locals > 0; locals--) {
       cursor.count();
       cursor.skipNumber();
     }
-    while (cursor.at < end) {
+    while (cursor.at < body.length) {
       const found = skipInstruction(cursor);
       if (found !== null) return found;
     }

@@ -56,8 +56,7 @@ export function loadProgram(source: string, bytes: Uint8Array): Program {
   checkImports(source, module);
   checkMemory(source, bytes);
   checkExports(source, module, bytes, speaksLines ? LINE_EXPORTS : BINARY_EXPORTS);
-  const code = readSections(bytes).find(({ id }) => id === SECTION.code);
-  const forbidden = code === undefined ? null : findForbidden(bytes, code);
+  const forbidden = findForbidden(bytes);
   if (forbidden !== null) {
     throw rejection(source, 'code', `a module that ${forbidden}`, 'one whose state can be copied');
   }

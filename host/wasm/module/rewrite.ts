@@ -1,5 +1,14 @@
 /** Rewrites a module so that it is deterministic and its state can be copied. */
-import { encodeLeb128, Cursor, SECTION, readSections, type Section } from './binary.ts';
+import {
+  concat,
+  Cursor,
+  encodeLeb128,
+  readItems,
+  readSections,
+  replaceBodies,
+  replaceSection,
+  SECTION,
+} from './binary.ts';
 import { skipInstruction } from './instructions.ts';
 
 /** The encodings for a float type: its type code, its canonical NaN, and its `eq` instruction. */
@@ -38,28 +47,8 @@ function span(from: number, to: number, float: Float): [number, Float][] {
  * valid module with only known instructions.
  */
 export function canonicalNans(bytes: Uint8Array): Uint8Array {
-  const sections = readSections(bytes);
-  const code = sections.find(({ id }) => id === SECTION.code);
-  if (code === undefined) return bytes;
   const parameters = parameterCounts(bytes);
-  const cursor = new Cursor(bytes, code.from);
-  const count = cursor.count();
-  const bodies: Uint8Array[] = [Uint8Array.from(encodeLeb128(count))];
-  let hasChanged = false;
-  for (let number = 0; number < count; number++) {
-    const size = cursor.count();
-    const body = bytes.subarray(cursor.at, cursor.at + size);
-    const rewritten = rewrite(body, parameters[number]!);
-    hasChanged ||= rewritten !== null;
-    const all = rewritten ?? body;
-    bodies.push(Uint8Array.from(encodeLeb128(all.length)), all);
-    cursor.at += size;
-  }
-  if (!hasChanged) return bytes;
-  const length = bodies.reduce((sum, each) => sum + each.length, 0);
-  const head = Uint8Array.from([SECTION.code, ...encodeLeb128(length)]);
-  const parts = [bytes.subarray(0, code.start), head, ...bodies, bytes.subarray(code.to)];
-  return concat(parts);
+  return replaceBodies(bytes, (body, number) => rewrite(body, parameters[number]!));
 }
 
 /** Rewrites a function body, given without its size. Returns null if it needs no change. */
@@ -75,7 +64,7 @@ function rewrite(body: Uint8Array, parameters: number): Uint8Array | null {
   const codeFrom = cursor.at;
   /** A new scratch local for each float type. */
   const spare = new Map([F32, F64].map((float, i) => [float, encodeLeb128(locals + i)]));
-  const parts: Uint8Array[] = [];
+  const parts: ArrayLike<number>[] = [];
   let copied = codeFrom;
   while (cursor.at < body.length) {
     const float = COMPUTING.get(body[cursor.at]!);
@@ -84,14 +73,14 @@ function rewrite(body: Uint8Array, parameters: number): Uint8Array | null {
     const local = spare.get(float)!;
     const { constant, equal } = float;
     const replace = [TEE, ...local, ...constant, GET, ...local, GET, ...local, equal, SELECT];
-    parts.push(body.subarray(copied, cursor.at), Uint8Array.from(replace));
+    parts.push(body.subarray(copied, cursor.at), replace);
     copied = cursor.at;
   }
   if (parts.length === 0) return null;
   return concat([
-    Uint8Array.from(encodeLeb128(groups + 2)),
+    encodeLeb128(groups + 2),
     body.subarray(localsFrom, codeFrom),
-    Uint8Array.from([1, F32.type, 1, F64.type]),
+    [1, F32.type, 1, F64.type],
     ...parts,
     body.subarray(copied),
   ]);
@@ -99,29 +88,14 @@ function rewrite(body: Uint8Array, parameters: number): Uint8Array | null {
 
 /** How many parameters each function of the module has. */
 function parameterCounts(bytes: Uint8Array): readonly number[] {
-  const sections = readSections(bytes);
-  const read = <T>(id: number, item: (cursor: Cursor) => T): readonly T[] => {
-    const cursor = new Cursor(bytes, sections.find((each) => each.id === id)!.from);
-    return Array.from({ length: cursor.count() }, () => item(cursor));
-  };
-  const types = read(SECTION.type, (cursor) => {
+  const types = readItems(bytes, SECTION.type, (cursor) => {
     cursor.byte();
     const parameters = cursor.count();
     for (let i = 0; i < parameters; i++) cursor.skipNumber();
     for (let results = cursor.count(); results > 0; results--) cursor.skipNumber();
     return parameters;
   });
-  return read(SECTION.function, (cursor) => types[cursor.count()]!);
-}
-
-function concat(parts: readonly Uint8Array[]): Uint8Array {
-  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    all.set(part, at);
-    at += part.length;
-  }
-  return all;
+  return readItems(bytes, SECTION.function, (cursor) => types[cursor.count()]!);
 }
 
 export interface Exposed {
@@ -143,14 +117,10 @@ const NUMBERS = [0x7f, 0x7e, 0x7d, 0x7c];
  * mutable global is not a number, or an initialiser is more than one constant.
  */
 export function exposeGlobals(bytes: Uint8Array): Exposed | null {
-  const sections = readSections(bytes);
-  const numbers = mutableGlobals(
-    bytes,
-    sections.find(({ id }) => id === SECTION.global),
-  );
+  const numbers = mutableGlobals(bytes);
   if (numbers === null) return null;
   const names = numbers.map((number) => `raft-sim:${number}`);
-  const exported = sections.find(({ id }) => id === SECTION.export);
+  const exported = readSections(bytes).find(({ id }) => id === SECTION.export);
   if (numbers.length === 0 || exported === undefined) return { bytes, names: [] };
   const cursor = new Cursor(bytes, exported.from);
   const before = cursor.count();
@@ -162,16 +132,12 @@ export function exposeGlobals(bytes: Uint8Array): Exposed | null {
       return [...encodeLeb128(name.length), ...name, GLOBAL, ...encodeLeb128(number)];
     }),
   ];
-  const section = [SECTION.export, ...encodeLeb128(content.length), ...content];
-  const rewritten = new Uint8Array(exported.start + section.length + (bytes.length - exported.to));
-  rewritten.set(bytes.subarray(0, exported.start));
-  rewritten.set(section, exported.start);
-  rewritten.set(bytes.subarray(exported.to), exported.start + section.length);
-  return { bytes: rewritten, names };
+  return { bytes: replaceSection(bytes, SECTION.export, Uint8Array.from(content)), names };
 }
 
 /** Returns the indices of the mutable globals. */
-function mutableGlobals(bytes: Uint8Array, section: Section | undefined): readonly number[] | null {
+function mutableGlobals(bytes: Uint8Array): readonly number[] | null {
+  const section = readSections(bytes).find(({ id }) => id === SECTION.global);
   if (section === undefined) return [];
   const cursor = new Cursor(bytes, section.from);
   const found: number[] = [];
@@ -179,31 +145,9 @@ function mutableGlobals(bytes: Uint8Array, section: Section | undefined): readon
   for (let number = 0; number < length; number++) {
     const type = cursor.byte();
     const isMutable = cursor.byte() === 1;
-    if (!skipConstant(cursor) || (isMutable && !NUMBERS.includes(type))) return null;
+    const isConstant = skipInstruction(cursor) === null && cursor.byte() === END;
+    if (!isConstant || (isMutable && !NUMBERS.includes(type))) return null;
     if (isMutable) found.push(number);
   }
   return found;
-}
-
-/** Skips an initialiser, and returns whether it was a single instruction followed by `end`. */
-function skipConstant(cursor: Cursor): boolean {
-  switch (cursor.byte()) {
-    // i32.const, i64.const, global.get, ref.null, ref.func
-    case 0x41:
-    case 0x42:
-    case 0x23:
-    case 0xd0:
-    case 0xd2:
-      cursor.skipNumber();
-      break;
-    case 0x43:
-      cursor.at += 4;
-      break;
-    case 0x44:
-      cursor.at += 8;
-      break;
-    default:
-      return false;
-  }
-  return cursor.byte() === END;
 }
