@@ -33,9 +33,7 @@ export function trackPackages(): { readonly plugin: Plugin; importedAs(): Import
       name: 'packages',
       setup(build) {
         build.onResolve({ filter: /^[^./]/, namespace: 'file' }, ({ path, importer }) => {
-          const from = packageOf(importer);
-          if (importer !== '')
-            imports.set(from, (imports.get(from) ?? new Set<string>()).add(path));
+          if (importer !== '') imports.getOrInsert(packageOf(importer), new Set()).add(path);
           return undefined;
         });
       },

@@ -107,9 +107,7 @@ export function describeWaits(
     else if (inside('Point(')) state = 'a pause';
     else if (inside('checkLoop(')) state = 'a busy loop';
     const text = `in ${state} at ${describeFrames(frames)}`;
-    const group = groups.get(text) ?? { count: 0, rank: -suspicion(state, frames.length) };
-    group.count++;
-    groups.set(text, group);
+    groups.getOrInsert(text, { count: 0, rank: -suspicion(state, frames.length) }).count++;
   }
   return [...groups]
     .toSorted(([a, first], [b, second]) => first.rank - second.rank || (a < b ? -1 : 1))

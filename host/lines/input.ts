@@ -91,7 +91,7 @@ function encodeDurable(durable: Durable): object {
   const blobs: [string, unknown][] = [];
   const bytes: [string, string][] = [];
   for (const [key, data] of Object.entries(durable.blobs ?? {})) {
-    if (ArrayBuffer.isView(data)) bytes.push([key, encodeBase64(data as Uint8Array)]);
+    if (ArrayBuffer.isView(data)) bytes.push([key, (data as Uint8Array).toBase64()]);
     else blobs.push([key, data]);
   }
   // JSON omits the members that are undefined.
@@ -119,8 +119,4 @@ function withNames(stored: LogEntry | Snapshot): object {
       learners: learners.map(serverName),
     },
   };
-}
-
-function encodeBase64(bytes: Uint8Array): string {
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 }

@@ -76,7 +76,7 @@ const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 export const base64: Shape<Uint8Array> = {
   read: (value) =>
     typeof value === 'string' && value.length % 4 === 0 && BASE64.test(value)
-      ? Uint8Array.from(atob(value), (character) => character.charCodeAt(0))
+      ? Uint8Array.fromBase64(value)
       : reject(value, 'bytes in base64, with padding'),
   schema: { type: 'string', pattern: BASE64.source, contentEncoding: 'base64' },
 };

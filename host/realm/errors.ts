@@ -40,19 +40,3 @@ export function messageOf(error: unknown): string {
     return '';
   }
 }
-
-/** Throws what Node throws if a callback is not a function. */
-export function requireCallback(value: unknown): void {
-  if (typeof value === 'function') return;
-  const error = new TypeError('The "callback" argument must be of type function');
-  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
-}
-
-/** Throws what `AbortSignal.timeout` throws in Node. */
-export function requireDelay(ms: unknown): void {
-  if (typeof ms === 'number' && ms === ms >>> 0) return;
-  const message = `The "delay" argument must be an unsigned integer, but is the ${typeof ms} ${String(ms)}`;
-  throw typeof ms === 'number'
-    ? Object.assign(new RangeError(message), { code: 'ERR_OUT_OF_RANGE' })
-    : Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_TYPE' });
-}

@@ -1,6 +1,6 @@
 /** The timers, immediates and ticks of one server. The host decides when a timer fires. */
 import { reportIfMissing } from './missing.ts';
-import { requireCallback } from './errors.ts';
+import { requireFunction } from './node-errors.ts';
 import { enqueue, origins, reportUnhandled, runJobs } from './promises.ts';
 import type { Port } from './realm.ts';
 import { refuseInGetter } from '../../lib/values/instances.ts';
@@ -118,7 +118,7 @@ export class EventLoop {
 
   setTimer(run: Callback, delay: unknown, kind: TimerKind, args: readonly unknown[]): object {
     refuseInGetter();
-    requireCallback(run);
+    requireFunction('callback', run);
     const wanted = Math.max(1, Math.floor(Number(delay) || 0));
     const ms = wanted > MAX_DELAY_MS ? 1 : wanted;
     const id = ++this.lastId;
@@ -177,7 +177,7 @@ export class EventLoop {
 
   queueMicrotask(run: () => unknown): void {
     refuseInGetter();
-    requireCallback(run);
+    requireFunction('callback', run);
     enqueue(() => this.attempt(run));
   }
 

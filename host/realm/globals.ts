@@ -1,5 +1,5 @@
 /** Deterministic replacements for the globals `crypto` and `process` in a realm. */
-import { requireCallback } from './errors.ts';
+import { requireFunction } from './node-errors.ts';
 
 interface Ids {
   getRandomValues<T extends ArrayBufferView | null>(array: T): T;
@@ -90,7 +90,7 @@ export function createProcess(
     uptime: () => nowMs() / 1_000,
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(Math.round(nowMs() * 1e6)) }),
     nextTick: (run: Callback, ...args: unknown[]) => {
-      requireCallback(run);
+      requireFunction('callback', run);
       soon(() => run(...args));
     },
     on: listen,

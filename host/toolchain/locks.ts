@@ -33,9 +33,9 @@ export class Locks {
   constructor(nodes: readonly GoNode[]) {
     for (const node of nodes) {
       const name = declaredName(node);
-      if (name !== undefined) addTo(this.meanings, name, node);
+      if (name !== undefined) this.meanings.getOrInsert(name, []).push(node);
       if (isCall(node) || node.type === 'return_statement')
-        addTo(this.actions, ownerOf(node), node);
+        this.actions.getOrInsert(ownerOf(node), []).push(node);
     }
   }
 
@@ -125,10 +125,6 @@ export class Locks {
       return all.length > 0 && runs ? 'relays' : undefined;
     });
   }
-}
-
-function addTo<K>(map: Map<K, GoNode[]>, key: K, node: GoNode): void {
-  if (map.get(key)?.push(node) === undefined) map.set(key, [node]);
 }
 
 /** A recursive call finds `undefined`. */

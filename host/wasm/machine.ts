@@ -276,16 +276,12 @@ function failure(message: string): Trap {
  * the crash report in the module's `output`. Other thrown values are returned unchanged.
  */
 function toTrap(error: unknown, output: string): unknown {
-  if (!isError(error) || (error instanceof Trap && output === '')) return error;
+  // Under a test runner, the engine's errors belong to another realm.
+  if (!Error.isError(error) || (error instanceof Trap && output === '')) return error;
   const name = error instanceof Trap ? null : functionIn(error.stack ?? '');
   const message = name === null ? error.message : `${error.message}, in ${name}`;
   const { words, source } = lastWords(output);
   return Object.assign(new Trap(message + words, source), { cause: error });
-}
-
-/** Under a test runner, the engine's errors belong to another realm. */
-function isError(error: unknown): error is Error {
-  return Object.prototype.toString.call(error) === '[object Error]';
 }
 
 /** Returns the innermost WebAssembly function in a stack trace. */

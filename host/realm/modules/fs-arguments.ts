@@ -4,7 +4,7 @@
  */
 import { OPEN, type Bytes } from '../../../sim/files/syscalls.ts';
 import { bytesIn, fillWith } from '../bytes.ts';
-import { abortError, invalidType, withCode } from './errors.ts';
+import { abortError, invalidType, withCode } from '../node-errors.ts';
 
 export interface Options {
   readonly encoding?: string | null | undefined;

@@ -30,7 +30,6 @@ export function completeProcess(): void {
     stderr: createOutput(2),
     allowedNodeEnvironmentFlags: new Set(),
     emitWarning: () => undefined,
-    memoryUsage: raftSim.processConstants().memoryUsage,
     [Symbol.toStringTag]: 'process',
   });
   const events: EventEmitter = process;

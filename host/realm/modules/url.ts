@@ -2,7 +2,7 @@
 import path from 'path-browserify';
 import querystring from 'querystring-es3';
 import type { WithLibrary } from '../library/index.ts';
-import { withCode } from './errors.ts';
+import { withCode } from '../node-errors.ts';
 
 declare const raftSim: WithLibrary;
 
