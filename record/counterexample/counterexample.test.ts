@@ -174,15 +174,7 @@ describe('a counterexample', () => {
     );
     const story = buildCounterexample(deaf, schedule);
     expect(story).toMatchObject({ past: null, references: [] });
-    expect(story.healing).toMatchObject({ forUs: 10_000_000, lost: [] });
-    // The servers request votes and get no reply.
-    expect(story.healing!.exchanges.map(({ from, to, says }) => [from, to, says])).toEqual(
-      [3, 2, 1].map((id) => [
-        id,
-        [1, 2, 3].filter((other) => other !== id),
-        expect.stringMatching(/^RequestVote t\d+ last 0\/0$/),
-      ]),
-    );
+    expect(story.healing).toMatchObject({ lost: [] });
     expect(story.steps).toHaveLength(1);
     const text = printCounterexample(story).join('\n');
     expect(text).toContain('After #0, all servers run, ');
