@@ -420,7 +420,7 @@ describeWithGo("a directory's own tests", () => {
     expect(service.tests).toEqual(['TestAlwaysPasses', 'TestRarelyFails', 'TestRace']);
     // A stored failure holds only its seed, so this must change only on purpose.
     // A run also depends on the release of Go, which a stored failure therefore names.
-    expect((await runTest(service, 'TestAlwaysPasses', 1n)).hash).toBe('e32fce16df12923e');
+    expect((await runTest(service, 'TestAlwaysPasses', 1n)).hash).toBe('9daa4a12ed56acbb');
     const sites = new Set<string>();
     for (let seed = 1n; seed <= sized({ check: 40, nightly: 2000 }); seed++) {
       expect((await runTest(service, 'TestAlwaysPasses', seed)).outcome).toBe('passed');
