@@ -245,5 +245,7 @@ function packMessages<S, M extends PeerMessage>(packer: Packer, recording: Recor
   packer.texts(fates.map(({ outcome }) => outcome));
   packer.numbers(fates.map(({ overtaken }) => (overtaken ? 1 : 0)));
   packer.numbers(messages.map(({ kind }) => (replies.has(kind) ? 1 : 0)));
-  packer.texts(messages.map(({ message }) => showIndented(message, BODY_LENGTH)));
+  // Many messages carry the same entries, which are printed only once.
+  const texts = new WeakMap<object, string>();
+  packer.texts(messages.map(({ message }) => showIndented(message, BODY_LENGTH, { texts })));
 }
