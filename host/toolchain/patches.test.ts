@@ -23,13 +23,21 @@ function patched(files: Record<string, string>, code = 'hook();'): Record<string
 }
 
 test.each([
-  ['is missing', { 'runtime/alg.go': 'func seed(n int) {' }, 'does not contain "func seed() {"'],
-  ['occurs twice', { 'runtime/alg.go': 'func seed() {\n'.repeat(2) }, 'exactly once'],
-  ['is in another file', { 'runtime/hash.go': 'func seed() {' }, 'alg.go cannot be read'],
-])('a release is rejected if the text to patch %s', (_, files, reason) => {
-  expect(() => patched(files)).toThrow(
-    new RegExp(`^go1.99 is not supported: .*${RegExp.escape(reason)}`),
-  );
+  ['has other parameters', 'runtime/alg.go', 'func seed(n interface{}) bool {'],
+  ['is in another file', 'runtime/hash.go', 'func seed() {'],
+  ['is exported by a part of the runtime', 'internal/runtime/maps/alg.go', 'func Seed() {'],
+])('a function is patched if it %s', (_, path, head) => {
+  const files = {
+    'runtime/alg.go': '',
+    'runtime/alg_test.go': 'func seed() {',
+    [path]: `${head}\n}`,
+  };
+  expect(patched(files)).toEqual({ [path]: `${head} hook();\n}` });
+});
+
+test('a function that is in several files is not guessed', () => {
+  const files = { 'runtime/a.go': 'func seed() {\n', 'runtime/b.go': 'func seed() {\n' };
+  expect(() => patched(files)).toThrow('go1.99 is not supported');
 });
 
 test.each([

@@ -2,17 +2,18 @@
  * Patches Go's standard library in an overlay, so the installed Go is not modified. Patches use
  * private names, so each one is verified first.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { shippedPath, unsupportedGo, type Toolchain } from './go.ts';
 
 /**
- * Text that must occur exactly once, and what replaces it. `$&` is that text. If the replacement
- * uses package runtime, the import is added.
+ * Text that must occur exactly once, and what replaces it. `$&` is that text. The head of a function,
+ * up to its brace, stands for that function whatever its parameters are. If the replacement uses
+ * package runtime, the import is added.
  */
 export type Patch = readonly [anchor: string, replacement: string];
 
-/** Patches by the path of their file below GOROOT/src. */
+/** Patches by the usual path of their file below GOROOT/src. Code that has moved is searched for. */
 export type Patches = Readonly<Record<string, readonly Patch[]>>;
 
 /** What every deterministic runtime needs. guest/streams.go declares the names that they use. */
@@ -32,20 +33,57 @@ export function patchLibrary(
   added: Readonly<Record<string, string>>,
 ): Map<string, string> {
   const overlay = new Map<string, string>();
+  const read = (file: string): string =>
+    overlay.get(file) ?? (existsSync(file) ? readFileSync(file, 'utf8') : '');
   for (const [path, list] of [...groups, COMMON].flatMap((group) => Object.entries(group))) {
-    const file = join(toolchain.root, 'src', path);
     for (const [anchor, replacement] of list) {
-      const before = overlay.get(file) ?? readLibraryFile(toolchain, path);
-      if (before.split(anchor).length !== 2)
+      const site = findSite(join(toolchain.root, 'src', path), anchor, read);
+      if (site === null)
         throw unsupportedGo(toolchain, `${path} does not contain "${anchor}" exactly once`);
-      const text = before.replace(anchor, replacement);
-      overlay.set(file, /\bruntime\.Sim/.test(replacement) ? withRuntime(text) : text);
+      const text = read(site.file).replace(site.text, replacement);
+      overlay.set(site.file, /\bruntime\.Sim/.test(replacement) ? withRuntime(text) : text);
     }
   }
   const all = { 'runtime/raftsim_streams.go': 'host/toolchain/guest/streams.go', ...added };
   for (const [path, own] of Object.entries(all))
     overlay.set(join(toolchain.root, 'src', path), readFileSync(shippedPath(own), 'utf8'));
   return overlay;
+}
+
+/** Finds `anchor` in the file `usual`, or else in exactly one file to which it may have moved. */
+function findSite(
+  usual: string,
+  anchor: string,
+  read: (file: string) => string,
+): { readonly file: string; readonly text: string } | null {
+  const sitesIn = (file: string): { file: string; text: string }[] =>
+    occurrences(read(file), anchor).map((text) => ({ file, text }));
+  const own = sitesIn(usual);
+  const sites = own.length > 0 ? own : relativesOf(usual).flatMap(sitesIn);
+  return sites.length === 1 ? sites[0]! : null;
+}
+
+/** A function that moves to another package is exported, which changes the case of its name. */
+function occurrences(text: string, anchor: string): readonly string[] {
+  const exact = text.split(anchor).length - 1;
+  const [, receiver, name] = /^func (?:\(\w+ \*?(\w+)\) )?(\w+)\(.*\{$/.exec(anchor) ?? [];
+  if (exact > 0 || name === undefined) return Array.from({ length: exact }, () => anchor);
+  const method = receiver === undefined ? '' : `\\(\\w+ \\*?${receiver}\\) `;
+  const head = `^func ${method}${name}\\(.*? \\{(?=\\s)`;
+  return text.match(new RegExp(head, 'gm')) ?? text.match(new RegExp(head, 'gim')) ?? [];
+}
+
+/** The other files of a package. Go is also splitting its runtime into internal/runtime/. */
+function relativesOf(file: string): readonly string[] {
+  const directory = dirname(file);
+  const parts = directory.replace(/(?<=[/\\]src[/\\])runtime$/, join('internal', 'runtime'));
+  return [...filesIn(directory, false), ...(parts === directory ? [] : filesIn(parts, true))];
+}
+
+function filesIn(folder: string, recursive: boolean): readonly string[] {
+  return (existsSync(folder) ? readdirSync(folder, { encoding: 'utf8', recursive }) : [])
+    .filter((name) => /(?<!_test)\.go$/.test(name))
+    .map((name) => join(folder, name));
 }
 
 /** Imports package runtime if the file does not. No line is added. */
