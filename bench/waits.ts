@@ -27,7 +27,7 @@ if (correct === undefined || faulty === undefined)
 
 /** Defines `load`, which resolves to what is tested. */
 const LOAD = existsSync(join(correct, 'raft/raft.go'))
-  ? "import { goLab } from 'raft-sim/lab'; const load = async () => ({ peer: await goLab('raft') });"
+  ? "import { loadLabPeer } from 'raft-sim/regression'; const load = () => loadLabPeer('raft');"
   : "import config from './raft-sim.config.ts'; const load = async () => config;";
 
 const SCRIPTS = {
