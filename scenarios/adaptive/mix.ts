@@ -1,6 +1,6 @@
 /**
  * How often the default scenario draws each size of cluster, each kind of run and each addition to a run.
- * `bench/mix/main.ts` fits the first two to the known bugs; see docs/benchmarks.md.
+ * `bench/mix/main.ts` fits the first two to the known bugs; see bench/README.md.
  */
 import { Sequence, type Seed } from '../../sim/random/choose.ts';
 import type { Extra } from '../../sim/schedule/config.ts';

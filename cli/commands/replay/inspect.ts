@@ -220,7 +220,7 @@ function announce(terminal: Terminal, recording: Recording, stops: Stops, wasOpe
   }
   const { port } = new URL(url);
   err('', `Chrome: chrome://inspect, with localhost:${port} among the targets to discover`);
-  err('', `VS Code: attach to port ${port}; docs/debugging.md has a launch.json`);
+  err('', `VS Code: attach to port ${port}; examples/editors has a launch.json`);
   err('Then', '"step into" enters the peer; "continue" goes to the next stop');
   err('Waiting', 'for a debugger; Ctrl-C cancels');
 }
