@@ -48,7 +48,7 @@ test.each([
     'promotion',
     'no-leader',
   ],
-])('a server that %s fails after most missed changes', (_, condition, missed, code) => {
+])('a server that %s fails after most missed changes', (_name, condition, missed, code) => {
   const [faulty, correct] = [[replace('isDisruptive(state, from)', condition)], []].map(
     (edits) => subjectOf('test', second(...edits), {}).peer,
   );
