@@ -1,13 +1,17 @@
 /** Looks for a file in a folder and in those above it. */
-import { dirname } from 'node:path';
-import { up } from 'empathic/find';
+import { dirname, resolve } from 'node:path';
+import * as find from 'empathic/find';
+import * as walk from 'empathic/walk';
 
-/** `foldersUp(directory)` lists the absolute paths of `directory` and the folders above it, the nearest first. */
-export { up as foldersUp } from 'empathic/walk';
+/** The absolute paths of `directory` and the folders above it, the nearest first, up to `last` or the root. */
+export function foldersUp(directory: string, last = '/'): string[] {
+  return walk.up(resolve(directory), { last: resolve(last) });
+}
 
 /** The nearest existing `name` in `directory` or above it; null if there is none. */
 export function findUpwards(directory: string, name: string): string | null {
-  return up(name, { cwd: directory }) ?? null;
+  // The library would apply a relative `cwd` twice.
+  return find.up(name, { cwd: resolve(directory) }) ?? null;
 }
 
 /** The nearest folder, at or above `directory`, that has `name`; null if there is none. `name` has no slash. */

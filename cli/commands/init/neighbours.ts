@@ -23,7 +23,7 @@ export function excludeFromCompilers(
   directory: string,
   root: string,
 ): Revision[] {
-  return foldersUp(directory, { last: root })
+  return foldersUp(directory, root)
     .flatMap(listConfigs)
     .flatMap((config) => exclude(paths, config) ?? []);
 }

@@ -79,7 +79,7 @@ ${commands.map((command) => `      - run: ${command}`).join('\n')}
 
 /** The folders above `folder` that have a lock file, from `root` down. */
 function lockedFoldersAbove(folder: string, root: string): string[] {
-  const above = foldersUp(folder, { last: root }).slice(1).toReversed();
+  const above = foldersUp(folder, root).slice(1).toReversed();
   return above.filter((each) => existsSync(join(each, packageManagerOf(each).lockFile)));
 }
 
