@@ -4,6 +4,7 @@ import { run, subjectOf } from '../../api/run.ts';
 import { seedOf } from '../../sim/random/choose.ts';
 import { runToEnd } from '../../sim/run.ts';
 import { firstAlarm } from '../../test/first-alarm.ts';
+import { peerOf } from '../../test/generated-peers/choices.ts';
 import { SITUATIONS } from '../../test/peers/situations.ts';
 import { second } from '../../test/recovery/peers.ts';
 import { sized } from '../../test/tier.ts';
@@ -39,6 +40,26 @@ test.each(FINDS)(
   },
 );
 
+function runsThatMiss(missed, peer) {
+  return Array.from({ length: 300 }, (_, i) => seedOf(i + 1))
+    .map((seed) => ({ scenario: 'test', seed, ...drawKind('traffic', peer, seed, 3) }))
+    .filter(({ walk }) => walk.walker.direction.changesAfter !== undefined)
+    .filter(({ config }) => (config.lostForGood === undefined) === (missed === 'removal'))
+    .slice(0, 10);
+}
+
+test.each([
+  ['lets a joiner catch up first', () => peerOf({ raft: 'second', edits: ['catches-up-first'] })],
+  [
+    'has unique ids and no learners',
+    () => ({ ...second(), design: ['unique-ids'], learners: false }),
+  ],
+])('a Raft that %s can still recover after most missed promotions', (_, make) => {
+  const { peer } = subjectOf('test', make(), {});
+  const ends = runsThatMiss('promotion', peer).map((each) => runToEnd(peer, each).liveness.verdict);
+  expect(ends.filter((end) => end === 'recovered').length).toBeGreaterThan(5);
+});
+
 /** Each replaces the condition under which a server ignores a vote request. */
 test.each([
   ['heeds a removed voter', 'false', 'removal', 'leaders-change'],
@@ -52,13 +73,9 @@ test.each([
   const [faulty, correct] = [[replace('isDisruptive(state, from)', condition)], []].map(
     (edits) => subjectOf('test', second(...edits), {}).peer,
   );
-  const schedules = Array.from({ length: 300 }, (_, i) => seedOf(i + 1))
-    .map((seed) => ({ scenario: 'test', seed, ...drawKind('traffic', correct, seed, 3) }))
-    .filter(({ walk }) => walk.walker.direction.changesAfter !== undefined)
-    .filter(({ config }) => (config.lostForGood === undefined) === (missed === 'removal'))
-    .slice(0, 5);
+  const schedules = runsThatMiss(missed, correct);
   const codesOf = (peer) => schedules.flatMap((each) => runToEnd(peer, each).violation?.code ?? []);
-  expect(codesOf(faulty).filter((each) => each === code).length).toBeGreaterThan(2);
+  expect(codesOf(faulty).filter((each) => each === code).length).toBeGreaterThan(5);
   expect(codesOf(correct)).toEqual([]);
 });
 

@@ -3,6 +3,7 @@
  * that have a wrong idea of who votes (dissertation §4.2.2 and §4.2.3).
  */
 import type { PeerId } from '../../../contract/peer.ts';
+import { membersOf } from '../../../sim/check/quorum.ts';
 import { serverIds } from '../../../sim/schedule/bootstrap.ts';
 import type { Membership } from './actions.ts';
 import {
@@ -10,6 +11,7 @@ import {
   currentLeader,
   elect,
   isolate,
+  reconnect,
   timeOut,
   withLeader,
   type Context,
@@ -42,10 +44,21 @@ function missedPromotion(
 ): Step[] {
   const servers = serverIds(moves.size);
   const last = lost[0]!;
-  const surviving = servers.filter((id) => !lost.includes(id));
+  const { configuration, design } = moves.node(leader);
+  // With unique ids, a server that is or gets outside the cluster cannot become a voter again.
+  const mayReturn = (id: PeerId): boolean =>
+    !design['unique-ids'] ||
+    (moves.world.peer.learners !== false && membersOf(configuration).includes(id));
+  const surviving = servers.filter((id) => !lost.includes(id) && mayReturn(id));
+  if (surviving.length < 2) return [];
   const absent = dice.pick(surviving);
-  const successor = surviving.find((id) => id !== absent);
-  if (successor === undefined) return [];
+  const successor = surviving.find((id) => id !== absent)!;
+  const promote = [change(successor, 'voters'), change(absent, 'voters')];
+  // A leader may wait for the learner to catch up. Without it as a voter, no Raft could recover.
+  const unlessPromoted: Step = ({ moves: later }) =>
+    later.node(last).configuration.voters.includes(absent)
+      ? null
+      : [reconnect, timeOut(last), ...promote];
   return [
     act('propose', leader),
     change(last, 'voters'),
@@ -53,8 +66,8 @@ function missedPromotion(
       act('propose', last),
       ...servers.flatMap((id) => (id === last ? [] : change(id, 'learners'))),
       isolate(absent),
-      change(successor, 'voters'),
-      change(absent, 'voters'),
+      ...promote,
+      unlessPromoted,
     ]),
   ];
 }
