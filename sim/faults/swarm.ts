@@ -167,7 +167,7 @@ function drawAdversaries(draw: Sequence): AdversaryConfig[] {
 }
 
 /** For each kind of fault, the mean interval (weak, strong) and the range of its duration. */
-const FAULT_TIMING: Readonly<
+export const FAULT_TIMING: Readonly<
   Record<FaultKind, { readonly everyUs: readonly [Us, Us]; readonly forUs: readonly [Us, Us] }>
 > = {
   crash: { everyUs: [4_000 * MS, 800 * MS], forUs: [20 * MS, 2_000 * MS] },
@@ -208,7 +208,14 @@ export function drawTimeline(
   return faults.sort((a, b) => a.atUs - b.atUs);
 }
 
-function drawFault(draw: Sequence, kind: FaultKind, atUs: Us, forUs: Us, peers: number): Fault {
+/** Draws the servers, the links and the strength of one fault. */
+export function drawFault(
+  draw: Sequence,
+  kind: FaultKind,
+  atUs: Us,
+  forUs: Us,
+  peers: number,
+): Fault {
   const node = draw.int(1, peers);
   switch (kind) {
     case 'crash':

@@ -116,7 +116,7 @@ function fewer(fault: Extract<Fault, { readonly kind: 'reconfigure' }>, peers: n
   return voters.length === 0 ? [] : [{ ...fault, voters, learners }];
 }
 
-function toFaultPart(fault: Fault, peers: number): FaultPart {
+export function toFaultPart(fault: Fault, peers: number): FaultPart {
   if (!('links' in fault)) return fault;
   const { kind, atUs, forUs, links } = fault;
   return { kind, atUs, forUs, cut: cutFromLinks(links, peers) };

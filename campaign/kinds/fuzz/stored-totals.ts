@@ -38,10 +38,15 @@ const counters = mapCounters(({ schema, zero, isRequired }) =>
   isRequired === true ? SCHEMAS[schema] : SCHEMAS[schema].default(zero),
 ) as { readonly [K in keyof Sums]: z.ZodType<Sums[K]> };
 
+/** A journal has no counts of a kind of fault that a later release has added. */
+const faultCounts = z
+  .strictObject({ attempted: count, applied: count })
+  .default({ attempted: 0, applied: 0 });
+
 export const totalsSchema: z.ZodType<Totals> = z.strictObject({
   ...counters,
   tally: z.strictObject({
-    faults: each(FAULT_NAMES, z.strictObject({ attempted: count, applied: count })),
+    faults: each(FAULT_NAMES, faultCounts),
     situations: each(SITUATION_NAMES, count),
     // There can be more cells than an object in a file may have fields. The valid names depend on
     // the peer; `checkCells` checks them.
