@@ -19,6 +19,12 @@ test('a count of zero is in no file or summary, and is read back as zero', () =>
   expect(totalsSchema.parse(stored(NO_RUNS))).toEqual(NO_RUNS);
 });
 
+test('a kind of fault that is newer than a journal was never attempted', () => {
+  const { crash: _, ...faults } = NO_RUNS.tally.faults;
+  const older = { ...stored(NO_RUNS), tally: { ...NO_RUNS.tally, faults, cells: [] } };
+  expect(totalsSchema.parse(older)).toEqual(NO_RUNS);
+});
+
 test('the counts of stored shards add up, in reports and summaries', () => {
   const shard = (timedOutReads: number) =>
     totalsSchema.parse(stored({ ...NO_RUNS, timedOutReads, refusals: { busy: 1 } }));
