@@ -360,7 +360,8 @@ describeWithGo('a solution in Go', () => {
 
   nightlyTest.each([
     ['is a violation if it has snapshots', [], 1],
-    ['is accepted until then', [['rf.compact(index, rf.termAt(index), snapshot)', '']], 0],
+    // The campaign is then INCOMPLETE, because it could not test the snapshots.
+    ['is none until then', [['rf.compact(index, rf.termAt(index), snapshot)', '']], 6],
   ])(
     'a placeholder at index 0 %s',
     async (_, changes, expected) => {

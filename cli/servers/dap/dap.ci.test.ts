@@ -277,7 +277,7 @@ nightlyTest('steps into a hosted class, and stops at a breakpoint in it', async 
     peer,
     `import { hostRaft } from 'raft-sim/host';\nexport default await hostRaft({ entry: ${entry} });`,
   );
-  await editor.open({ run: 1, peers: 3, peer });
+  await editor.open({ run: 1, servers: 3, peer });
   await editor.go('evaluate', { expression: 'until deliver' });
   await editor.go('stepIn');
   expect((await editor.frames())[0]!.source!.name).toBe('timed-raft.ts');
@@ -330,7 +330,7 @@ nightlyTest(
   "follows the editor's conventions for paths and columns, and gives all frames for 0 levels",
   async () => {
     await editor.initializeRequest({ adapterID: 'x', pathFormat: 'uri', columnsStartAt1: false });
-    await editor.send('launch', { run: 1, scenario: 'calm', peers: 1, at: 250 });
+    await editor.send('launch', { run: 1, scenario: 'calm', servers: 1, at: 250 });
     await editor.go('configurationDone');
     const all = await editor.frames(0);
     expect([all.length, all[0]!.column]).toEqual([251, 0]);
@@ -351,7 +351,7 @@ nightlyTest(
     const peer = join(temporaryFolder(), 'noisy peer.ts');
     writeFileSync(peer, NOISY_PEER);
     await editor.initializeRequest();
-    const configuration = { run: 1, scenario: 'calm', peers: 1, noDebug: true };
+    const configuration = { run: 1, scenario: 'calm', servers: 1, noDebug: true };
     await editor.send('launch', { ...configuration, peer: pathToFileURL(peer).href });
     await Promise.all([once(editor, 'terminated'), editor.configurationDoneRequest()]);
     const events = editor.messages.filter(({ type }) => type === 'event');
