@@ -158,7 +158,7 @@ export function buildAdapter(request: BuildRequest): Build {
         .map((each) => [each, sourcesOf(each)]),
     );
     const parsed = insertions === 'none' ? [] : [...due.values()].flat();
-    const syntax = analyseGo(parsed.map(([, text]) => text));
+    const syntax = analyseGo(parsed, toolchain.root);
     for (const each of packages) {
       const level = insertions === 'all' && !isNamed(each) ? 'scheduling' : insertions;
       const files = due.has(each)

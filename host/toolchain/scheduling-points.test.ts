@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { describeWithGo } from '../../lab/go/testing/go.ts';
+import { findGo } from './go.ts';
 import { Locks } from './locks.ts';
 import { analyseGo, helperPlaces, schedulingEdits } from './scheduling-points.ts';
 import { parseGo } from './syntax.ts';
@@ -19,6 +21,8 @@ function edit(source, file) {
     .replaceAll(' _loop := (Loop{});', ' LOOP;')
     .replaceAll(/_loop\.Turn\("a\.go:(\d+)"\);/g, 'TURN$1');
 }
+
+const analyse = (source, goRoot = '') => analyseGo([['a.go', source]], goRoot).get(source);
 
 const HELPERS = `package raft
 func (rf *Raft) acquire(why string) { log.Print(why); rf.mu.Lock() }
@@ -93,7 +97,33 @@ test.each(BODIES.map((each, i) => [each.expected, each.plain, trees[i]]))(
 test('a byte order mark and CRLF move no point', () => {
   const expected = '\uFEFFpackage a\r\nfunc f() {\r\n\t•mu.Lock()\r\n\tmu.Unlock()°\r\n}\r\n';
   const source = expected.replaceAll(/[•°]/g, '');
-  expect(edit(source, analyseGo([source]).get(source))).toBe(expected);
+  expect(edit(source, analyse(source))).toBe(expected);
+});
+
+test.each([
+  'func (rf *Raft) locked[T any](f func() T) T { •rf.mu.Lock(); return f() }',
+  'func (c *Cache[K]) each[\nA any,\nB ~[]A,\n](f func(A) B) { •c.mu.Lock() }',
+  'func g() { a, b := new([]int{1}), new(map[int]bool{}); c := new(struct{}{}); d := new(<-c) }',
+  'func g() { a := new(new([]byte("s"))); b := new( []int ); c := new(func() {}); d := new(func()) }',
+  'func g(make func(int) int) { make(1 + 2) }',
+])('the newest syntax hides no point: %j', (declaration) => {
+  const expected = `package a\n${declaration}\nfunc (rf *Raft) f() { •rf.mu.Lock(); rf.mu.Unlock()° }`;
+  const source = expected.replaceAll(/[•°]/g, '');
+  expect(edit(source, analyse(source))).toBe(expected);
+});
+
+describeWithGo('a syntax error of the parser', () => {
+  const root = () => findGo({ source: 'a.go', directory: '.', env: {} }).root;
+
+  test('is refused if the file is valid', () => {
+    expect(() => analyse('package a\nfunc f() { switch ; {} }', root())).toThrow(
+      expect.objectContaining({ code: 'E_USAGE', source: 'a.go:2' }),
+    );
+  });
+
+  test.each(['func f( {', 'var a = (1'])('is left to the compiler in %j', (text) => {
+    expect(analyse(`package a\n${text}`, root()).nodes.map(({ type }) => type)).toContain('ERROR');
+  });
 });
 
 test('a type that wraps a mutex adds no point to those of its callers', () => {
@@ -102,7 +132,7 @@ func (m *Mutex) Lock() { m.inner.Lock(); m.since = now() }
 func (m *Mutex) Unlock() { m.inner.Unlock() }
 func (f *Fair) Lock() { •f.mu.Lock(); f.wait(); f.mu.Unlock()° }`;
   const source = expected.replaceAll(/[•°]/g, '');
-  expect(edit(source, analyseGo([source]).get(source))).toBe(expected);
+  expect(edit(source, analyse(source))).toBe(expected);
 });
 
 test('reports skip the lines of helpers, but not those of critical sections', () => {
@@ -120,7 +150,8 @@ test('text that is not Go is left to the compiler', () => {
     HELPERS.slice(0, 19 * i),
     HELPERS.slice(0, 19 * i) + HELPERS.slice(19 * i + 3),
   ]).flat();
-  for (const [text, file] of analyseGo(texts)) {
+  for (const [i, nodes] of parseGo(texts).entries()) {
+    const [text, file] = [texts[i], { nodes, locks: new Locks(nodes) }];
     expect(edit(text, file).split('\n')).toHaveLength(text.split('\n').length);
     helperPlaces(file, '');
   }

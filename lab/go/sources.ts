@@ -54,6 +54,8 @@ export interface Sources {
   /** Whether a package imports something that is neither the student's nor Go's. */
   readonly hasDependencies: boolean;
   readonly edition: Edition;
+  /** The GOROOT of the Go that compiles them. */
+  readonly goRoot: string;
 }
 
 export interface GoModule {
@@ -103,7 +105,7 @@ export function readSources(
     });
     packages.push({ directory: each, files, tester, embedded, hasIgnored: ignored.length > 0 });
   }
-  return { packages, module, hasDependencies, edition: editionOf(packages) };
+  return { packages, module, hasDependencies, edition: editionOf(packages), goRoot };
 }
 
 function readGoFiles(directory: string, source: string): readonly SourceFile[] {

@@ -67,7 +67,10 @@ export function stage(sources: Sources, guest: string, insertions: Insertions): 
   const persister = findDeclaration(packages, DECLARES_PERSISTER, 'Persister');
   const fields = persisterFields(persister.file);
   const all = packages.flatMap((each) => each.files);
-  const syntax = analyseGo(all.map(({ text }) => text));
+  const syntax = analyseGo(
+    all.map(({ path, text }) => [path, text]),
+    sources.goRoot,
+  );
   for (const { directory, files: own, embedded } of packages) {
     for (const name of embedded)
       files.set(`${folderOf(directory)}/${name}`, readFileSync(join(directory, name)));

@@ -6,7 +6,8 @@ import { RunReader } from './records.ts';
 import type { PrintedLine, TestBuild } from './types.ts';
 
 const [COURSE, OTHER] = [true, false];
-const instrument = (text, ...rest) => instrumentParsed(text, analyseGo([text]).get(text), ...rest);
+const instrument = (text, ...rest) =>
+  instrumentParsed(text, analyseGo([['a.go', text]], '').get(text), ...rest);
 const suiteOf = (...courseTests) => ({ courseTests });
 
 const BUILD: TestBuild = {
