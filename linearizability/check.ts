@@ -37,7 +37,7 @@ export type Verdict =
       readonly verdict: 'not-linearizable';
       readonly part: Part;
       readonly steps: number;
-      /** If the verdict could not be confirmed within the limits, this says why, and how to make it certain. */
+      /** If the verdict could not be confirmed within the limits, this says what it assumes. */
       readonly doubt?: string;
     }
   /** The limits were reached first. `open` names the undecided partitions. */
@@ -51,9 +51,6 @@ export type Verdict =
 
 /** The default limits: roughly ten seconds and half a gigabyte. */
 export const LIMITS: Limits = { steps: 20_000_000, places: 10_000_000 };
-
-const DOUBT =
-  "This assumes that the model's states with equal fields are equal; a `toJSON` on them would make it certain.";
 
 const STATE_BYTES = 200_000_000;
 
@@ -123,9 +120,10 @@ export function decide(
     for (const [i, task] of open.entries()) {
       if (steps >= limits.steps) {
         const undecided = [...left, ...open.slice(i)];
-        const rejected = undecided.find(({ search }) => search?.keepsRejection?.());
-        if (rejected)
-          return { verdict: 'not-linearizable', part: rejected.part, steps, doubt: DOUBT };
+        for (const { part, search } of undecided) {
+          const doubt = search?.likelyRejection?.();
+          if (doubt) return { verdict: 'not-linearizable', part, steps, doubt };
+        }
         const names = undecided.map(({ part }) => part.name);
         return { verdict: 'unknown', open: [...abandoned, ...names], steps, limit: 'steps' };
       }
@@ -143,8 +141,8 @@ export function decide(
       const isTooLarge =
         places + search.visitedCount >= limits.places ||
         bytes + search.bytes >= (limits.stateBytes ?? STATE_BYTES);
-      if (isTooLarge && search.keepsRejection?.())
-        return { verdict: 'not-linearizable', part, steps, doubt: DOUBT };
+      const doubt = isTooLarge && search.likelyRejection?.();
+      if (doubt) return { verdict: 'not-linearizable', part, steps, doubt };
       // Another partition may still show a violation, so give up only this one.
       if (isTooLarge) abandoned.push(part.name);
       else {

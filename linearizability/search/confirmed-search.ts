@@ -9,6 +9,7 @@
  * `unknown`.
  *
  * A hard search among Maps or Sets begins again without their order, for as long as the model ignores that.
+ * Only some orders are tried, so its rejection too is only likely, until a search with the order confirms it.
  */
 import { withUnread } from '../../lib/values/hidden-content.ts';
 import type { Model, Operation } from '../model/operation.ts';
@@ -18,10 +19,15 @@ import { HEAD_START, type PartitionSearch } from './partition-search.ts';
 import { Search } from './search.ts';
 import { BranchingTransitions, ModelTransitions, type Merging } from './transitions.ts';
 
+const MERGE_DOUBT =
+  "This assumes that the model's states with equal fields are equal; a `toJSON` on them would make it certain.";
+const ORDER_DOUBT = 'This assumes that the model ignores the order of its Maps and Sets.';
+
 export class ConfirmedSearch implements PartitionSearch {
   private readonly given: Model;
   private blind: OrderBlind | null = null;
   private mayIgnoreOrder: boolean;
+  private isRejectedWithoutOrder = false;
   private readonly operations: readonly Operation[];
   private merging: Search<ModelTransitions>;
   private exact: Search<ModelTransitions> | null = null;
@@ -76,7 +82,11 @@ export class ConfirmedSearch implements PartitionSearch {
         this.restart(new OrderBlind(this.given));
     }
     const outcome = this.search(steps);
-    if (this.blind?.hasFailed !== true) return outcome;
+    if (this.blind === null) return outcome;
+    if (!this.blind.hasFailed) {
+      if (outcome !== false || this.isBrief) return outcome;
+      this.isRejectedWithoutOrder = true;
+    }
     this.restart(null);
     return null;
   }
@@ -89,7 +99,7 @@ export class ConfirmedSearch implements PartitionSearch {
     const hasTried = (this.exact?.steps ?? 0) > headStart;
     const isTrying = lookalikes.length > 0 && merging.steps > headStart && !hasTried;
     if (this.isBrief && hasTried && this.unconfirmed === false) {
-      if (this.keepsRejection()) return false;
+      if (this.likelyRejection() !== null) return false;
       this.isBrief = false;
     }
     const isExact = isTrying || this.unconfirmed !== null;
@@ -108,10 +118,13 @@ export class ConfirmedSearch implements PartitionSearch {
     return null;
   }
 
-  keepsRejection(): boolean {
-    if (this.unconfirmed !== false) return false;
+  likelyRejection(): string | null {
+    if (this.isRejectedWithoutOrder) return ORDER_DOUBT;
+    if (this.unconfirmed !== false) return null;
     const { states, lookalikes } = this.merging.transitions;
     const lists = [states, lookalikes, this.exact?.transitions.states ?? []];
-    return !answerDifferently(this.model, this.operations, lists) && !this.blind?.hasFailed;
+    const isRefuted =
+      answerDifferently(this.model, this.operations, lists) || this.blind?.hasFailed;
+    return isRefuted ? null : MERGE_DOUBT;
   }
 }

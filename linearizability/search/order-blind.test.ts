@@ -47,10 +47,39 @@ test.each([
   ['its head', (list) => list[0], 101],
   ['a position', (list) => list.indexOf(100) === 1, true],
   ['a ring', successor, 102],
+  ['a neighbour', (list) => list[list.indexOf(100) + 1] === 102, true],
 ])('a model that uses the order of a Set for %s is not rejected', (_, read, output) => {
   expect(verdictOf(new Set(), withMember, (set) => read([...set]), [output])).toBe('unknown');
 });
 
 test('an answer that only a sorted queue explains is not accepted', () => {
   expect(verdictOf(new Set([999]), withMember, (set) => [...set][0], [100])).toBe('unknown');
+});
+
+test('a rejection without the order is marked, unless a search with it decides', () => {
+  const queue = (isAsked) => ({
+    name: 'queue',
+    initial: new Set(),
+    apply: (set, input) =>
+      input === 'last' ? [set, isAsked([...set].join(''))] : [withMember(set, input), true],
+  });
+  const joins = [...'abcdefg'].map((input) => ({
+    process: input,
+    input,
+    output: true,
+    began: 0,
+    ended: 1,
+  }));
+  const last = { process: 'z', input: 'last', output: true, began: 2, ended: 3 };
+  const verdict = (isAsked) => check(queue(isAsked), [...joins, last]);
+  expect(verdict((order) => order === 'dgbfcea').verdict).toBe('linearizable');
+  expect(verdict(() => false)).toMatchObject({ verdict: 'not-linearizable' });
+  expect(verdict(() => false).doubt).toBeUndefined();
+  expect(
+    check(
+      queue(() => false),
+      history([true]),
+      LIMITS,
+    ).doubt,
+  ).toMatch(/order of its Maps/);
 });

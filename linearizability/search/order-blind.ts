@@ -34,7 +34,7 @@ export class OrderBlind {
       initial: arranged(given.initial, sorted),
       apply: (state, input) => {
         this.states.set(input, state);
-        return this.apply(state, input, [(parts) => parts.toReversed(), rotated(1)]);
+        return this.apply(state, input, [reversed(rotated(0)), rotated(1)]);
       },
     });
   }
@@ -44,17 +44,17 @@ export class OrderBlind {
     this.hasFailed ||= !acceptsOrder(this.given, order);
   }
 
-  /** A model may only ask whether some member is at the head, so this puts each member in each place. */
+  /**
+   * A model may only ask whether some member is at the head, or behind another. So this puts each member in
+   * each place, and next to each other member.
+   */
   confirmRejection(): void {
     let room = MAX_TRIED_MEMBERS;
     for (const [input, state] of [...this.states].toReversed()) {
       const length = largestSizeIn(state);
-      this.apply(
-        state,
-        input,
-        Array.from({ length }, (_, by) => rotated(by)),
-      );
-      room -= length * length;
+      const orders = Array.from({ length }, (_, first) => zigzag(first));
+      this.apply(state, input, [...orders, ...orders.map(reversed)]);
+      room -= 2 * length * length;
       if (room < 0) return;
     }
   }
@@ -96,6 +96,16 @@ export function largestSizeIn(state: unknown): number {
 
 function rotated(by: number): Order {
   return (parts) => parts.map((_, at) => parts[(at + by) % parts.length]!);
+}
+
+/** A row of a balanced Latin square (Williams, 1949): the members 0, 1, -1, 2, -2 and so on from `first`. */
+function zigzag(first: number): Order {
+  const offsetAt = (at: number): number => (at % 2 === 1 ? (at + 1) / 2 : -at / 2);
+  return (parts) => parts.map((_, at) => parts.at((first + offsetAt(at)) % parts.length)!);
+}
+
+function reversed(order: Order): Order {
+  return (parts) => order(parts).toReversed();
 }
 
 function sorted(parts: readonly Part[]): Part[] {

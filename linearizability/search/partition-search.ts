@@ -15,8 +15,8 @@ export interface PartitionSearch {
   readonly unread?: readonly string[];
   /** Runs about `steps` steps. Returns whether a linearization exists, or null if undecided. */
   advance(steps: number): boolean | null;
-  /** Whether a search that has reached a limit holds a rejection that nothing has contradicted. */
-  keepsRejection?(): boolean;
+  /** If a search at its limit holds a rejection that nothing has contradicted, this says what that assumes. */
+  likelyRejection?(): string | null;
 }
 
 /**
