@@ -1,11 +1,11 @@
 /** A fault in a user's service is blamed on that code and reported with its location. */
 import { expect, test } from '@jest/globals';
 import type { Service } from '../../contract/index.ts';
-import { raft } from '../../raft/index.ts';
+import { modernRaft, raft } from '../../raft/index.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { runSchedule } from '../run.ts';
-import { replicaOf } from './sessions.ts';
+import { replicaOf, withExpiringSessions } from './sessions.ts';
 
 const right: Service<number> = {
   name: 'counter',
@@ -14,10 +14,10 @@ const right: Service<number> = {
   request: () => null,
 };
 
-function run(service: Partial<Service<number>>) {
+function run(service: Partial<Service<number>>, peer = raft) {
   const config = { ...CALM_CONFIG, peers: 3 };
   const schedule = { scenario: 'service', seed: { high: 0, low: 1 }, config, faults: [] };
-  return runSchedule({ ...raft, service: { ...right, ...service } }, schedule);
+  return runSchedule({ ...peer, service: { ...right, ...service } }, schedule);
 }
 
 const fail = (): never => {
@@ -58,3 +58,21 @@ test('rejects an invalid service before the run', () => {
 });
 
 test('runs a valid service', () => expect(run({}).verdict).toBe('pass'));
+
+const silent = { ...right, apply: (count) => [count + 1, undefined] };
+const readable = {
+  request: ({ reads }) => (reads ? 'get' : 'add'),
+  changes: (input) => input === 'add',
+  apply: (count, input) => [count + Number(input === 'add'), count],
+};
+
+test.each([
+  ['replicaOf', { replica: replicaOf(silent) }],
+  ['expiring sessions', { replica: withExpiringSessions(silent, { idleRequests: 1_000 }) }],
+  [
+    'a read',
+    { ...readable, replica: { ...replicaOf({ initial: 0, apply: readable.apply }), read() {} } },
+  ],
+])('an answer of undefined from %s is checked', (_, changed) => {
+  expect(run(changed, modernRaft).violation?.property).toBe('Linearizability');
+});

@@ -53,13 +53,15 @@ export function withSessions(
       const latest = state.sessions[client] ?? null;
       const before = latest && rules.answered(latest, request);
       if (before !== null) return [state, before.output];
-      const [object, output] = service.apply(state.object, input);
+      const [object, answer] = service.apply(state.object, input);
+      // To the checker, undefined is no answer at all, which would hide a wrong one.
+      const output = answer ?? null;
       const sessions = state.sessions.slice();
       while (sessions.length <= client) sessions.push(null);
       sessions[client] = { sequence, output };
       return [{ object, sessions }, output];
     },
-    read: ({ object }, input) => service.apply(object, input)[1],
+    read: ({ object }, input) => service.apply(object, input)[1] ?? null,
     capture: (state) => rules.capture(state),
   };
 }
@@ -80,20 +82,11 @@ export function replicaOf<S, I, O>(machine: {
   argumentsOf('replicaOf')
     .object('machine', machine, 'apply')
     .spelt(machine, ['initial', 'capture'], 'machine');
-  // To the checker, undefined is no answer at all, which would hide a wrong one.
-  const apply = (state: S, input: I): readonly [S, O | null] => {
-    const [next, output] = machine.apply(state, input);
-    return [next, output ?? null];
-  };
-  return withSessions(
-    { initial: machine.initial, apply },
-    {
-      capture: (state) => ({
-        ...state,
-        object: machine.capture?.(state.object as S) ?? state.object,
-      }),
-    },
-  ) as Replica<unknown, I, O>;
+  const capture: SessionRules['capture'] = (state) => ({
+    ...state,
+    object: machine.capture?.(state.object as S) ?? state.object,
+  });
+  return withSessions(machine, { capture }) as Replica<unknown, I, O>;
 }
 
 /** Returns what servers run for a service. Throws RaftSimError E_USAGE if it has no implementation. */
