@@ -37,6 +37,18 @@ function stored(given: Peer, schedule: Schedule): string {
   return path;
 }
 
+test.each([
+  { votedFor: null },
+  { role: null },
+  { term: NaN },
+  { log: undefined },
+  { progress: { 2: { matchIndex: 5, nextIndex: 6 } } },
+])('the failure of a view with %j has a file that opens', (malformed) => {
+  const view = (state) => ({ ...raft.view(state), ...(raft.view(state).term > 0 && malformed) });
+  const path = stored({ ...raft, view }, decided([timeout(1)]));
+  expect(readForAnyPeer(path).file.expect.property).toBe('Peer Contract');
+});
+
 /** Records the smallest run of a planted bug with this release. */
 function planted(name: string) {
   const { peer } = PLANTED_BUGS.find((bug) => bug.name === name)!;

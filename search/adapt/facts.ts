@@ -28,7 +28,9 @@ export function factsOf(peer: Peer, schedule: Schedule, isStall = false): RunFac
     if (decision === undefined) return;
     const id = decisionNode(decision);
     const [before = NEW_SERVER, after] = [known[id], (known[id] = serverFacts(nodes[id]!))];
-    const changes = Object.entries(after).filter(([name, value]) => value !== before[name]);
+    const changes = Object.entries(after).filter(
+      ([name, value]) => value !== before[name] && isFact(value),
+    );
     facts.set(decision, { changes: Object.fromEntries(changes), ...facts.get(decision) });
   };
   const { nodes } = Follower.run(peer, schedule, [], function* (run) {
@@ -52,4 +54,9 @@ export function factsOf(peer: Peer, schedule: Schedule, isStall = false): RunFac
   if (faulty !== undefined)
     facts.set(faulty, { ...facts.get(faulty), faulty: diagnosis!.cause ? 'proven' : 'suspected' });
   return facts;
+}
+
+/** The view that violates the contract may hold anything, and a file with such a fact would not open. */
+function isFact(value: unknown): boolean {
+  return typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
 }

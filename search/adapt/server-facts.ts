@@ -19,7 +19,9 @@ export const NEW_SERVER: ServerFacts = {
 export function serverFacts({ id, up, view, disk, service }: Node): ServerFacts {
   if (!up) return { ...NEW_SERVER, role: 'down' };
   const { role, term, votedFor, commitIndex, log, progress } = view;
-  const matches = progress?.map((each, other) => (other === id ? 0 : (each?.matchIndex ?? 0)));
+  const matches = Array.from(progress ?? [], (each, other) =>
+    other === id ? 0 : (each?.matchIndex ?? 0),
+  );
   return {
     role,
     term,
@@ -28,7 +30,7 @@ export function serverFacts({ id, up, view, disk, service }: Node): ServerFacts 
     lastTerm: log.lastTerm,
     snapshotIndex: log.snapshotIndex,
     commitIndex,
-    matchIndex: matches?.some(Boolean) === true ? matches.slice(1).join() : '',
+    matchIndex: matches.some(Boolean) ? matches.slice(1).join() : '',
     isWriting: disk.pendingWrites > 0,
     isApplying: service.busy,
   };
