@@ -10,6 +10,7 @@ import { errorOf } from '../test/error-of.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { fuzz } from './fuzz.ts';
 import { emptySchedule, expectSafe, runs, schedulesFrom, simulate } from './property/index.ts';
+import { replayRegression } from './regression.ts';
 import { run } from './run.ts';
 import { withInvariant } from './with-invariant.ts';
 
@@ -200,4 +201,12 @@ describe('the warning of a property', () => {
     const config = { peer: bare('e'), invariants: [nobodyLeads()] };
     expect(await warningsOf(() => firstOf(config))).toEqual([]);
   });
+});
+
+test('a regression takes the choice of checks from the configuration', () => {
+  const file = 'scenarios/regressions/figure-8.json';
+  const config = { peer: mine(), invariants: [nobodyLeads()] };
+  expect(violated(replayRegression(file, config))).toBe('Nobody Leads');
+  const chosen = { ...config, without: ['Nobody Leads'] };
+  expect(violated(replayRegression(file, chosen))).toBeNull();
 });
