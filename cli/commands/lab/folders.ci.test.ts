@@ -70,6 +70,15 @@ describeWithGo("a Raft with tests of its own, and without the course's", () => {
     }
   });
 
+  test('still gets the report of the port if its own do not compile', async () => {
+    const folder = writeCheckout(temporaryFolder());
+    writeFileSync(join(folder, 'test_test.go'), `${failingTests('TestMine3A')}var n int = ""\n`);
+    const { code } = await type(folder, 'lab 3A --jobs 1 --reporter json=report.json');
+    const report = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8'));
+    expect([code, report.verdict, report.counts.runs]).toEqual([3, 'error', 3]);
+    expect(report.problems).toEqual([expect.stringContaining('test_test.go')]);
+  });
+
   test('gets only its own if the port cannot host it', async () => {
     const folder = writeCheckout(temporaryFolder());
     for (const name of readdirSync(folder)) rmSync(join(folder, name));
