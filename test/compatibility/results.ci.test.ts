@@ -114,7 +114,7 @@ describe('finished results', () => {
     const { journals, report } = campaign;
     if (sumsOf(campaign).failures.size > 0) return 1;
     const isWhole = journals.length === (journals[0].request.shard?.count ?? 1);
-    return isWhole ? (report?.exitCode ?? 0) : 6;
+    return isWhole && campaign.kind !== 'crash-points' ? (report?.exitCode ?? 0) : 6;
   }
 
   withPeers(merged.filter(hasReporters), (rows) => {

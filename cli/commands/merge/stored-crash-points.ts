@@ -23,7 +23,7 @@ import { printRows, titleRows, verdictRows } from '../../output/report.ts';
 import type { Terminal } from '../../output/terminal.ts';
 import { printCrashDetails } from '../crash-points/report.ts';
 
-/** Returns the exit code. Throws RaftSimError E_DIVERGED if no file shows one of the failures. */
+/** Returns the exit code, which is never 0. Throws RaftSimError E_DIVERGED if no file shows one of the failures. */
 export async function reportEarlierCrashPoints(
   terminal: Terminal,
   merged: Merged<StoredCrashRequest, CrashState>,
@@ -55,7 +55,8 @@ export async function reportEarlierCrashPoints(
     printCrashDetails(terminal, { report });
   }
   const missing = describeMissingShards(merged);
-  const verdict = withRelease(decide({ runs, failed, limited, missing }), earlierRelease);
+  const gaps = ['a result does not say whether its run fails without a crash'];
+  const verdict = withRelease(decide({ runs, failed, limited, missing, gaps }), earlierRelease);
   printRows(terminal, [
     ...titleRows(`Crash points of ${request.source}, scenario ${request.scenario}`),
     ['Points', `${grouped(tried)} tried`],
