@@ -58,7 +58,7 @@ function expectedBy(issue: Issue): string {
   if (issue.code === 'too_small') return `a list of ${issue.minimum}`;
   if (issue.code === 'too_big') return `a list of ${issue.maximum}`;
   if (issue.code === 'invalid_key') return issue.issues[0]?.message ?? 'another name';
-  if ('options' in issue) return `one of ${issue.options!.join(', ')}`;
+  if ('options' in issue) return `one of ${issue.options.join(', ')}`;
   // Custom validators put the expected value in their message.
   return issue.message;
 }
