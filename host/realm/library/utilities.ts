@@ -11,7 +11,8 @@ export const { callbackify } = util;
 
 /** A realm cannot answer these. Its async functions are transpiled to ordinary ones. */
 const UNKNOWABLE = ['isAsyncFunction', 'isExternal', 'isModuleNamespaceObject', 'isProxy'];
+const REMOVED = 'isWebAssemblyCompiledModule';
 
 export const types = Object.fromEntries(
-  Object.entries(util.types).filter(([name]) => !UNKNOWABLE.includes(name)),
+  Object.entries(util.types).filter(([name]) => !UNKNOWABLE.includes(name) && name !== REMOVED),
 );

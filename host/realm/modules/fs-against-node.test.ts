@@ -170,6 +170,7 @@ const INVALID = [
   ['ftruncate', { slot: 0 }, 1.5],
   ['ftruncate', { slot: 0 }, '1'],
   ['ftruncate', { slot: 0 }, -1],
+  ['truncate', { slot: 0 }, 0],
   ['rename', { path: 'a' }, null],
   ['rmdir', { path: 'd' }, { recursive: true }],
   ['stat', ''],

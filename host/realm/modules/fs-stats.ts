@@ -59,13 +59,10 @@ export class Stats extends Typed {
 export class Dirent extends Typed {
   readonly name: string | Buffer;
   readonly parentPath: string;
-  /** The earlier name of `parentPath`. */
-  readonly path: string;
 
   constructor(name: string | Buffer, parentPath: string, isDirectory: boolean) {
     super(isDirectory);
     this.name = name;
     this.parentPath = parentPath;
-    this.path = parentPath;
   }
 }
