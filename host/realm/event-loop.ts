@@ -10,6 +10,9 @@ export type Callback = (...args: unknown[]) => unknown;
 /** Node runs a timer with a longer delay after 1 ms. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
+/** In a browser that lacks this symbol, inside.ts defines it only after these classes. */
+const DISPOSE: typeof Symbol.dispose = Symbol.dispose ?? Symbol.for('Symbol.dispose');
+
 /** What `setImmediate` returns. Nothing in a realm depends on whether it keeps the process alive. */
 class Handle {
   #hasRef = true;
@@ -26,6 +29,10 @@ class Handle {
 
   hasRef(): boolean {
     return this.#hasRef;
+  }
+
+  [DISPOSE](): void {
+    clearImmediate(this as never);
   }
 }
 
@@ -53,6 +60,10 @@ class Timeout extends Handle {
   refresh(): this {
     this.#restart();
     return this;
+  }
+
+  override [DISPOSE](): void {
+    this.close();
   }
 
   [Symbol.toPrimitive](): number {

@@ -53,6 +53,10 @@ export class Interface extends EventEmitter {
     this.pause().emit('close');
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** As in Node, the lines that were read before this call are lost. */
   [Symbol.asyncIterator](): AsyncIterator<string> {
     const lines = new Readable({ objectMode: true, read() {} });
