@@ -13,6 +13,8 @@ const USES = [
   ['fetch', "const { fetch: send } = globalThis; send('/');"],
   ['fetch', "fetch('typeof fetch');"],
   ['WeakRef', 'class Weak extends WeakRef {} new Weak({});'],
+  ['sessionStorage', "sessionStorage.setItem('term', 1);"],
+  ['util.isDeepStrictEqual(a, b, skipPrototype)', 'util.isDeepStrictEqual({}, {}, true);'],
   ['util.parseArgs', 'util.parseArgs({}) ? 1 : 2;'],
   ['util.parseArgs', 'const { parseArgs } = util; parseArgs({});'],
   ['util.types.isProxy', 'util.types.isProxy({});'],
@@ -114,6 +116,12 @@ test.each([
 ])('a package that tries %j while it loads takes its fallback', async (attempt) => {
   const code = `const util = require('util'); ${attempt} catch { exports.value = 7; }`;
   expect(await loading("export { value } from 'some';", code)).toBe(7);
+});
+
+test('only a package may catch its use of `localStorage`', async () => {
+  const code = 'exports.value = () => { try { return localStorage.length; } catch { return 7; } };';
+  expect(await loading("export { value } from 'some';", code)).toBe(7);
+  await expect(loading(code)).rejects.toMatchObject({ code: 'E_USAGE', path: 'localStorage' });
 });
 
 test('a package may catch its call of a computed name', async () => {

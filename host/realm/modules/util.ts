@@ -74,8 +74,10 @@ export default {
   inherits,
   inspect,
   isArray: Array.isArray,
-  isDeepStrictEqual: (a: unknown, b: unknown): boolean =>
-    raftSim.library().assertions().isDeepStrictEqual(a, b),
+  isDeepStrictEqual: (a: unknown, b: unknown, skipsPrototype?: unknown): boolean =>
+    skipsPrototype
+      ? raftSim.unsupported('util.isDeepStrictEqual(a, b, skipPrototype)')
+      : raftSim.library().assertions().isDeepStrictEqual(a, b),
   promisify,
   stripVTControlCharacters: (text: string): string => inspection().stripVTControlCharacters(text),
   get TextDecoder(): unknown {
