@@ -5,8 +5,8 @@ import type { Inside } from '../inside.ts';
 
 declare const raftSim: Inside;
 
-/** The version that packages see, on every version of Node. */
-const NODE_VERSION = '20.19.0';
+/** The version that a program sees. It is fixed, because a run must not depend on the machine. */
+const NODE_VERSION = '26.15.1';
 
 const write = (text: unknown, ...rest: unknown[]): true => {
   console.log(String(text).trimEnd());
