@@ -46,7 +46,6 @@ const TS_JEST = {
   ...BASE,
   ...current('jest', '@jest/globals', 'ts-jest'),
   ...FAST_CHECK_4,
-  '@types/node': '20.19.43',
   typescript: '5.9.3',
 };
 const JEST_29 = { jest: '29', '@jest/globals': '29' };
