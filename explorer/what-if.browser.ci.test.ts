@@ -65,13 +65,13 @@ async function saved(): Promise<string> {
   return readFileSync(await download.path(), 'utf8');
 }
 
-/** The file that the stepper saves after each of these lists of commands. */
+/** The file that the stepper saves after each of these lists of commands, without the facts that a page omits. */
 function stepped(target: readonly string[], ...branches: readonly string[]): string[] {
   program(
     ['step', ...target],
     branches.map((commands, i) => `br 0\n${commands}\nsave ${i}.json\n`).join(''),
   );
-  return branches.map((_, i) => read(`${i}.json`));
+  return branches.map((_, i) => read(`${i}.json`).replaceAll(/,"facts":.*(?=\},?$)/gm, ''));
 }
 
 const CONFIG = `

@@ -254,7 +254,7 @@ describe('an editor', () => {
       .flatMap(({ event, body }) => (event === 'output' ? (body as { output: string }).output : []))
       .join('');
 
-  nightlyTest('steps through async methods, across an await, and notices an edit', async () => {
+  test('steps through async methods, across an await, and notices an edit', async () => {
     editor = new Editor([MAIN]);
     await editor.open({ run, cwd, at: 0, name: 'x', type: 'raft-sim', __sessionId: '1' });
     const awaiting = lineOf('await this.observe(request.term)');
