@@ -171,14 +171,14 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
   });
 
   nightlyTest('macro walks replicate entries, although each call and write blocks', () => {
-    const walks = campaign(peer, 40).filter(({ walk }) => walk?.walker.kind === 'macros');
+    const walks = campaign(peer, 150).filter(({ walk }) => walk?.walker.kind === 'macros');
     const committing = walks.filter((schedule) => {
       const { events } = new Recording(peer, schedule, { strict: false });
       const healed = events.findIndex(({ name }) => name === 'heal');
       const effects = (healed < 0 ? events : events.slice(0, healed)).flatMap((e) => e.effects);
       return effects.filter(({ type }) => type === 'apply').length >= 3;
     });
-    // With 1.1.2 about half of all macro walks commit, so a sample of twenty needs a lower bound.
+    // With 1.1.2 only about half of all macro walks commit.
     expect(committing.length).toBeGreaterThan((IS_DEBIAN ? 0.4 : 0.6) * walks.length);
   });
 
