@@ -100,8 +100,8 @@ function rotated(by: number): Order {
 
 /** A row of a balanced Latin square (Williams, 1949): the members 0, 1, -1, 2, -2 and so on from `first`. */
 function zigzag(first: number): Order {
-  const offsetAt = (at: number): number => (at % 2 === 1 ? (at + 1) / 2 : -at / 2);
-  return (parts) => parts.map((_, at) => parts.at((first + offsetAt(at)) % parts.length)!);
+  const placeOf = (at: number): number => first + (at % 2 === 1 ? (at + 1) / 2 : -at / 2);
+  return (parts) => parts.map((_, at) => parts.at(placeOf(at) % parts.length)!);
 }
 
 function reversed(order: Order): Order {
