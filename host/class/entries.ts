@@ -48,8 +48,7 @@ const texts = new WeakMap<object, string>();
 
 function textOf(command: Command): string {
   if (!isObject(command)) return JSON.stringify(command ?? null);
-  if (!texts.has(command)) texts.set(command, JSON.stringify(command));
-  return texts.get(command)!;
+  return texts.getOrInsertComputed(command, () => JSON.stringify(command));
 }
 
 /**

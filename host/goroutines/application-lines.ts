@@ -27,8 +27,7 @@ export class ApplicationLines {
   /** Records an assignment or a return statement, if it is the application's. */
   ran(goroutine: string, kind: 'wrote' | 'returned', whole: Stack): void {
     if (whole[0]?.owner !== 'application') return;
-    const lines = this.goroutines.get(goroutine) ?? {};
-    this.goroutines.set(goroutine, lines);
+    const lines = this.goroutines.getOrInsert(goroutine, {});
     const before = lines[kind]?.[0];
     // The glue's line counts only if the application has none, because it mostly passes a result on.
     if (isGlue(whole[0])) {

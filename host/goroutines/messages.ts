@@ -99,6 +99,8 @@ interface Caller {
   readonly streams: Map<number, IncomingStream>;
 }
 
+const newCaller = (): Caller => ({ seen: new Set(), streams: new Map() });
+
 interface IncomingStream {
   /** Unique at this server; above 0. */
   readonly number: number;
@@ -118,22 +120,15 @@ export class Inbox {
     m: CallMessage,
     serve: (from: PeerId, m: CallMessage, stream: number) => void,
   ): void {
-    const key = 16 * m.life + from;
-    let caller = this.callers.get(key);
-    if (caller === undefined)
-      this.callers.set(key, (caller = { seen: new Set(), streams: new Map() }));
+    const caller = this.callers.getOrInsertComputed(16 * m.life + from, newCaller);
     if (m.stream === 0) {
       if (caller.seen.has(m.call)) return;
       caller.seen.add(m.call);
       serve(from, m, 0);
       return;
     }
-    let stream = caller.streams.get(m.stream);
-    if (stream === undefined)
-      caller.streams.set(
-        m.stream,
-        (stream = { number: ++this.streams, next: 0, early: new Map() }),
-      );
+    const open = (): IncomingStream => ({ number: ++this.streams, next: 0, early: new Map() });
+    const stream = caller.streams.getOrInsertComputed(m.stream, open);
     if (m.position > stream.next) stream.early.set(m.position, m);
     if (m.position !== stream.next) return;
     for (

@@ -35,19 +35,14 @@ export class Symbols {
 
   /** `text` is a line number and addresses. `lookUp` returns an address's file, line and function. */
   stackOf(text: string, lookUp: (address: number) => string): Stack {
-    let stack = this.stacks.get(text);
-    if (stack !== undefined) return stack;
-    const [line, ...addresses] = text.split(' ');
-    stack = addresses
-      .flatMap((address) => {
-        if (!this.frames.has(address)) this.frames.set(address, this.parse(lookUp(+address)));
-        return this.frames.get(address) ?? [];
-      })
-      .map((frame, i) => (i === 0 && line !== '0' ? { ...frame, line: Number(line) } : frame));
-    if (line === '0')
-      stack = withoutLeading(stack, (at) => this.helperPlaces.includes(`${at.file}:${at.line}`));
-    this.stacks.set(text, stack);
-    return stack;
+    const frameAt = (address: string): SourceLocation | null => this.parse(lookUp(+address));
+    return this.stacks.getOrInsertComputed(text, () => {
+      const [line, ...addresses] = text.split(' ');
+      const stack = addresses.flatMap((at) => this.frames.getOrInsertComputed(at, frameAt) ?? []);
+      return line === '0'
+        ? withoutLeading(stack, (at) => this.helperPlaces.includes(`${at.file}:${at.line}`))
+        : stack.map((frame, i) => (i === 0 ? { ...frame, line: Number(line) } : frame));
+    });
   }
 
   /** Whether a frame of a stack trace is at one of the `helperPlaces`. */

@@ -33,9 +33,7 @@ export class Evidence {
     const isStalled = violation!.kind === 'liveness';
     this.stall = isStalled ? steps.all.filter(({ event }) => event.timeUs >= fromUs) : [];
     for (const { first, entries } of steps.all.flatMap((step) => effectsOf(step, 'apply'))) {
-      for (const [i, { term }] of entries.entries()) {
-        if (!this.appliedTerms.has(first + i)) this.appliedTerms.set(first + i, term);
-      }
+      for (const [i, { term }] of entries.entries()) this.appliedTerms.getOrInsert(first + i, term);
     }
   }
 

@@ -75,11 +75,8 @@ export function linePeer<M extends PeerMessage, C extends Channel>(
   }
   const fixed = typeof ignores === 'function' ? null : dutiesFor({});
   const byRun = new WeakMap<PeerConfig, Duties>();
-  const dutiesOf = (config: PeerConfig): Duties => {
-    if (fixed !== null) return fixed;
-    if (!byRun.has(config)) byRun.set(config, dutiesFor(config.options ?? {}));
-    return byRun.get(config)!;
-  };
+  const dutiesOf = (config: PeerConfig): Duties =>
+    fixed ?? byRun.getOrInsertComputed(config, () => dutiesFor(config.options ?? {}));
   // The stack shows the user's call, next to which the declarations usually are.
   const made = new Error(source);
   return {

@@ -43,14 +43,11 @@ const kinds = new Map<string, RequestKind>();
 
 /** Tells a method's purpose from its name. That only guides the search. */
 export function kindOfMethod(method: string): RequestKind {
-  let kind = kinds.get(method);
-  if (kind === undefined) {
-    if (/pre_?(?:request_?)?(?:vote|elect)/i.test(method)) kind = 'PreVote';
-    else if (/vote|elect|ballot/i.test(method)) kind = 'RequestVote';
-    else kind = /snap/i.test(method) ? 'InstallSnapshot' : 'AppendEntries';
-    kinds.set(method, kind);
-  }
-  return kind;
+  return kinds.getOrInsertComputed(method, () => {
+    if (/pre_?(?:request_?)?(?:vote|elect)/i.test(method)) return 'PreVote';
+    if (/vote|elect|ballot/i.test(method)) return 'RequestVote';
+    return /snap/i.test(method) ? 'InstallSnapshot' : 'AppendEntries';
+  });
 }
 
 export function fieldsOf(value: unknown): readonly (readonly [string, unknown])[] {

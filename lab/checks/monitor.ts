@@ -63,12 +63,7 @@ const parsedRequests = new WeakMap<object, AppendRequest | null>();
 
 export function parseAppendRequest(args: unknown): AppendRequest | null {
   if (typeof args !== 'object' || args === null) return null;
-  let request = parsedRequests.get(args);
-  if (request === undefined) {
-    request = readAppendRequest(args);
-    parsedRequests.set(args, request);
-  }
-  return request;
+  return parsedRequests.getOrInsertComputed(args, readAppendRequest);
 }
 
 function readAppendRequest(args: object): AppendRequest | null {

@@ -97,12 +97,10 @@ export class OwnTermMonitor implements Monitor {
   }
 
   private leadership(server: PeerId, term: number): Leadership {
-    const key = `${server} ${term}`;
-    let leadership = this.leaderships.get(key);
-    if (leadership === undefined) {
-      leadership = { terms: new Map(), sent: new SentRange(), acknowledged: false };
-      this.leaderships.set(key, leadership);
-    }
-    return leadership;
+    return this.leaderships.getOrInsertComputed(`${server} ${term}`, () => ({
+      terms: new Map(),
+      sent: new SentRange(),
+      acknowledged: false,
+    }));
   }
 }

@@ -29,13 +29,12 @@ export class PureCluster<S, M extends PeerMessage> extends SimulatedCluster<S, M
     const { nodes, peer, underWay } = this.simulation;
     const meaning = peer.meanings[kind] ?? null;
     if (meaning !== null) return meaning.endsWith(' reply');
-    if (!this.replies.has(number)) {
+    return this.replies.getOrInsertComputed(number, () => {
       // If the message has waited for a write, its cause is unknown. Mostly, only leaders get replies.
       const handled = underWay?.envelope ?? null;
       const followsReply = handled ? this.isReply(handled) : nodes[from]!.view.role === 'leader';
-      this.replies.set(number, answers !== ANY_INCARNATION && !followsReply);
-    }
-    return this.replies.get(number)!;
+      return answers !== ANY_INCARNATION && !followsReply;
+    });
   }
 
   override start(i: number, command: LabCommand): StartResult {
