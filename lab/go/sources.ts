@@ -2,7 +2,7 @@
  * Reads a solution: the package with `Make`, and the packages of the student's module that it
  * imports. The course's tester is left out. Editions are told apart by what the files contain.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import type { GoPackage } from '../../host/toolchain/packages.ts';
 import { RaftSimError } from '../../lib/errors.ts';
@@ -17,6 +17,7 @@ import {
   tokenise,
   type Token,
 } from '../../host/toolchain/tokens.ts';
+import { isDirectory } from '../../lib/node/file-kind.ts';
 import { findUpwards } from '../../lib/node/find-upwards.ts';
 
 export interface SourceFile {
@@ -169,10 +170,6 @@ function findModule(directory: string): GoModule | null {
   if (path === null) return null;
   const text = readFileSync(path, 'utf8');
   return { root: dirname(path), name: /^\s*module\s+"?([^\s"]+)/m.exec(text)?.[1] ?? '', text };
-}
-
-function isDirectory(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 function resolveImport(

@@ -1,4 +1,5 @@
 /** The services that the harness runs on top of the peers. */
+import { plainIn } from '../acts/brief.ts';
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
 import type { LabCluster } from '../api/cluster.ts';
 import type { SnapshotFormat } from '../api/guest.ts';
@@ -47,15 +48,8 @@ export const SNAPSHOT_INTERVAL = 10;
 export const JSON_SNAPSHOTS: SnapshotFormat = {
   encode: (index, commands) => new TextEncoder().encode(JSON.stringify({ index, commands })),
   decode(data) {
-    try {
-      const { index, commands } = JSON.parse(new TextDecoder().decode(data)) as Record<
-        string,
-        unknown
-      >;
-      return typeof index === 'number' && Array.isArray(commands) ? [index, commands] : null;
-    } catch {
-      return null;
-    }
+    const { index, commands } = (plainIn(data) ?? {}) as Record<string, unknown>;
+    return typeof index === 'number' && Array.isArray(commands) ? [index, commands] : null;
   },
 };
 

@@ -9,6 +9,7 @@ import { History } from '../../sim/check/history.ts';
 import { withSessions, type WithSessions } from '../../sim/clients/sessions.ts';
 import { commandOf } from '../../sim/node/clients.ts';
 import { hashName, mix32 } from '../../sim/random/mix.ts';
+import { plainIn } from '../acts/brief.ts';
 import type { ApplyMsg, LabCommand } from '../api/api.ts';
 import type { LabCluster } from '../api/cluster.ts';
 import { ServiceLayer, formatLabCommand } from '../harness/services.ts';
@@ -241,13 +242,7 @@ interface Snapshot {
 }
 
 function decode(data: Uint8Array): Snapshot | null {
-  try {
-    const { index, digest, state } = JSON.parse(
-      new TextDecoder().decode(data),
-    ) as Partial<Snapshot>;
-    const isWhole = index !== undefined && digest !== undefined && state !== undefined;
-    return isWhole ? { index, digest, state } : null;
-  } catch {
-    return null;
-  }
+  const { index, digest, state } = (plainIn(data) ?? {}) as Partial<Snapshot>;
+  const isWhole = index !== undefined && digest !== undefined && state !== undefined;
+  return isWhole ? { index, digest, state } : null;
 }
