@@ -231,8 +231,8 @@ describe('the options', () => {
 
 test('a sum adds numbers, lengths and its offset, and is NaN with any other field', () => {
   const sum = { paths: [['a', 'n'], ['list']], offset: -1 };
-  expect(sumIn({ a: { n: 5 }, list: [0, 0] }, sum, new Vocabulary({}))).toBe(6);
-  expect(sumIn({ a: { n: 'n5' }, list: [] }, sum, new Vocabulary({}))).toBeNaN();
+  expect(sumIn({ a: { n: 5 }, list: [0, 0] }, sum)).toBe(6);
+  expect(sumIn({ a: { n: 'n5' }, list: [] }, sum)).toBeNaN();
 });
 
 test('the digest of a message depends on its body and its call', () => {

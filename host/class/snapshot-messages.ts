@@ -6,7 +6,14 @@
 import { NONE, type PeerId } from '../../contract/index.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import { isObject, leavesOf, type Leaf } from './fields.ts';
-import { isLike, sumIn, type ClassMessage, type Outgoing, type Vocabulary } from './messages.ts';
+import {
+  isLike,
+  numberOf,
+  sumIn,
+  type ClassMessage,
+  type Outgoing,
+  type Vocabulary,
+} from './messages.ts';
 import type { Storage } from './storage.ts';
 
 /** A transport may wrap the data of a snapshot in this many objects. */
@@ -48,11 +55,9 @@ export class SnapshotMessages {
     const appends = vocabulary.readingsOf('AppendEntries');
     const field = leaves.find((leaf) => appends.some(({ term }) => isLike(leaf, term)));
     const others = leaves.filter((leaf) => leaf !== field);
-    const leads = vocabulary.numberOf(field?.value);
+    const leads = numberOf(field?.value);
     const isStored =
-      snapshotIndex > 0 &&
-      this.mentions(others, snapshotIndex) &&
-      this.mentions(others, snapshotTerm);
+      snapshotIndex > 0 && mentions(others, snapshotIndex) && mentions(others, snapshotTerm);
     if (!isStored || !Number.isSafeInteger(leads) || leads <= 0) return message;
     // A flag that is false, such as `done`, may announce further parts.
     const isWhole = holds(message.body, storage.snapshot?.data) && !leaves.some(isFalse);
@@ -77,40 +82,36 @@ export class SnapshotMessages {
    */
   private acknowledgedBy(body: unknown, offer: ClassMessage, term: number): number {
     const reply = leavesOf(body);
-    const verdicts = this.vocabulary
-      .readingsOf('AppendEntriesReply')
-      .flatMap(({ consent }) =>
-        reply
-          .filter((leaf) => isLike(leaf, consent?.path))
-          .map(({ value }) => value === consent!.value),
-      );
+    const readings = this.vocabulary.readingsOf('AppendEntriesReply');
+    const verdicts = readings.flatMap(({ consent }) =>
+      reply
+        .filter((leaf) => isLike(leaf, consent?.path))
+        .map(({ value }) => value === consent!.value),
+    );
     const consents = verdicts.length > 0 && verdicts.every(Boolean);
     if (consents && offer.snapshot?.isWhole) return offer.snapshot.index;
     // Without a flag, a reply may name the index in the field with which it acknowledges an append.
-    const namesIndex = this.vocabulary
-      .readingsOf('AppendEntriesReply')
-      .some(
-        ({ index }) =>
-          index !== null && sumIn(body, index, this.vocabulary) === offer.snapshot?.index,
-      );
-    const isPlain = verdicts.length === 0 && this.mentions(reply, term) && !reply.some(isFalse);
+    const namesIndex = readings.some(
+      ({ index }) => index !== null && sumIn(body, index) === offer.snapshot?.index,
+    );
+    const isPlain = verdicts.length === 0 && mentions(reply, term) && !reply.some(isFalse);
     if (isPlain && namesIndex && offer.snapshot?.isWhole) return offer.snapshot.index;
     const { snapshotIndex } = this.storage.log;
     const isWritten =
       snapshotIndex > (this.storedBefore.get(offer) ?? Infinity) &&
-      this.mentions(leavesOf(offer.body), snapshotIndex);
+      mentions(leavesOf(offer.body), snapshotIndex);
     return (consents || isPlain) && isWritten ? snapshotIndex : 0;
   }
 
   /** A one-way reply may answer an earlier snapshot, and any of its numbers may equal `index` by chance. */
   private namesOnly(reply: readonly Leaf[], index: number): boolean {
-    const isEarlier = (each: number): boolean => each < index && this.mentions(reply, each);
-    return this.mentions(reply, index) && ![...this.offered].some(isEarlier);
+    const isEarlier = (each: number): boolean => each < index && mentions(reply, each);
+    return mentions(reply, index) && ![...this.offered].some(isEarlier);
   }
+}
 
-  private mentions(leaves: readonly Leaf[], number: number): boolean {
-    return leaves.some(({ value }) => this.vocabulary.numberOf(value) === number);
-  }
+function mentions(leaves: readonly Leaf[], number: number): boolean {
+  return leaves.some(({ value }) => numberOf(value) === number);
 }
 
 function isFalse({ value }: Leaf): boolean {
