@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { COMMANDS, type LearningRun } from './learning-run.ts';
-import { learnCommands, learnWrites } from './entries.ts';
+import { learnCommands, learnWrites, storeWith } from './entries.ts';
 import { ownStore } from './own-store.ts';
 import type { EntryFormat } from './storage.ts';
 
@@ -51,7 +51,8 @@ describe("a write to the class's own store", () => {
       writes: calls.map((each, at) => ({ call: each, entriesBefore: at + 1 })),
       conventions: { service: ownStore() },
     };
-    return { ...learnWrites(run as never, format), path: format.path };
+    const { note, search } = learnWrites(run as never, format);
+    return { note, path: format.path, ...storeWith(run.conventions.service, search) };
   };
 
   test('is recognised by its value, even inside a longer text', () => {

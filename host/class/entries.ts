@@ -58,7 +58,7 @@ function textOf(command: Command): string {
 export function learnWrites(
   run: LearningRun,
   format: EntryFormat,
-): OwnStore & { readonly note: string | null; readonly search: string | null } {
+): { readonly note: string | null; readonly search: string | null } {
   const { written, writes, conventions } = run;
   const { service } = conventions;
   const fields = [...new Set(['command', ...written.flatMap((entry) => Object.keys(entry))])];
@@ -79,11 +79,7 @@ export function learnWrites(
     const field = writes.length === 0 ? undefined : fields.find(isFound);
     if (field === undefined) continue;
     format.path = [field];
-    return {
-      note: `a write is found in the log by its ${name}`,
-      search: name,
-      ...storeWith(service, name),
-    };
+    return { note: `a write is found in the log by its ${name}`, search: name };
   }
   // A field with a number or a flag may be the server's own bookkeeping, which the others lack.
   const varies = (field: string): boolean => {
@@ -93,7 +89,7 @@ export function learnWrites(
     return new Set(values.map(textOf)).size >= Math.max(2, writes.length);
   };
   format.path = [fields.find(varies) ?? 'command'];
-  return { note: null, search: null, ...storeWith(service, null) };
+  return { note: null, search: null };
 }
 
 /** Recognises entries by the `search` that {@link learnWrites} has chosen, if it has found one. */
