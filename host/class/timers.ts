@@ -41,74 +41,85 @@ type Deadline = 'atMs' | 'dueUs';
 /** Its timers are due at the end of the current instant. */
 export const FLUSH = 'flush';
 
-/** The timers of one server. It is plain data, so that it can be copied. */
-export interface Timers {
+/** The timers of one server. */
+export class Timers {
   /** The deadline of the last timer that fired. */
-  nowMs: number;
+  nowMs = 0;
   /**
    * Whether the server has read the shared clock. From then on its timers follow that clock. Until then
    * they follow `nowMs`, so the runs of a class that never reads it do not depend on it.
    */
-  isClockRead: boolean;
-  settings: number;
-  readonly byId: Map<number, Timer>;
-  readonly queues: Map<string, Queue>;
+  isClockRead = false;
+  settings = 0;
+  readonly byId = new Map<number, Timer>();
+  readonly queues = new Map<string, Queue>();
   /** The queues whose earliest timer may have changed. */
-  readonly changed: Queue[];
-}
+  private readonly changed: Queue[] = [];
 
-export function createTimers(): Timers {
-  return {
-    nowMs: 0,
-    isClockRead: false,
-    settings: 0,
-    byId: new Map(),
-    queues: new Map(),
-    changed: [],
-  };
-}
-
-/** Starts or restarts a timer. It does not run before it is named. */
-export function addTimer(
-  timers: Timers,
-  id: number,
-  ms: number,
-  kind: TimerKind,
-  site: string,
-  dueUs: number,
-): Timer {
-  removeTimer(timers, id);
-  const order = timers.settings++;
-  const timer = { id, ms, kind, order, atMs: timers.nowMs + ms, dueUs, site, queue: null };
-  timers.byId.set(id, timer);
-  return timer;
-}
-
-export function removeTimer({ byId, changed }: Timers, id: number): void {
-  const timer = byId.get(id);
-  if (timer === undefined) return;
-  byId.delete(id);
-  const { queue } = timer;
-  if (queue === null) return;
-  queue.timers.splice(queue.timers.indexOf(timer), 1);
-  changed.push(queue);
-}
-
-/** Gives a timer the first of `names` that is free, or else the last. */
-export function nameTimer(timers: Timers, timer: Timer, names: readonly string[]): void {
-  let queue: Queue | undefined;
-  for (const name of names) {
-    queue = timers.queues.get(name);
-    if (queue === undefined)
-      timers.queues.set(name, (queue = { name, timers: [], sortedBy: 'atMs', running: null }));
-    if (queue.timers.length === 0) break;
+  /** Starts or restarts a timer. It does not run before it is named. */
+  add(id: number, ms: number, kind: TimerKind, site: string, dueUs: number): Timer {
+    this.remove(id);
+    const order = this.settings++;
+    const timer = { id, ms, kind, order, atMs: this.nowMs + ms, dueUs, site, queue: null };
+    this.byId.set(id, timer);
+    return timer;
   }
-  const waiting = queue!.timers;
-  const place = placeIn(queue!, timer, timers.isClockRead ? 'dueUs' : 'atMs');
-  if (place === waiting.length) waiting.push(timer);
-  else waiting.splice(place, 0, timer);
-  timer.queue = queue!;
-  timers.changed.push(queue!);
+
+  remove(id: number): void {
+    const timer = this.byId.get(id);
+    if (timer === undefined) return;
+    this.byId.delete(id);
+    const { queue } = timer;
+    if (queue === null) return;
+    queue.timers.splice(queue.timers.indexOf(timer), 1);
+    this.changed.push(queue);
+  }
+
+  /** Gives a timer the first of `names` that is free, or else the last. */
+  name(timer: Timer, names: readonly string[]): void {
+    let queue: Queue | undefined;
+    for (const name of names) {
+      queue = this.queues.get(name);
+      if (queue === undefined)
+        this.queues.set(name, (queue = { name, timers: [], sortedBy: 'atMs', running: null }));
+      if (queue.timers.length === 0) break;
+    }
+    const waiting = queue!.timers;
+    const place = placeIn(queue!, timer, this.isClockRead ? 'dueUs' : 'atMs');
+    if (place === waiting.length) waiting.push(timer);
+    else waiting.splice(place, 0, timer);
+    timer.queue = queue!;
+    this.changed.push(queue!);
+  }
+
+  /** Returns the timer that has fired under this name. */
+  expire(name: string): Timer | null {
+    const queue = this.queues.get(name);
+    const timer = queue?.running ?? null;
+    if (timer === null) return null;
+    queue!.running = null;
+    this.changed.push(queue!);
+    return timer;
+  }
+
+  /** Adds the effects that bring the simulator's timers up to date. The shared clock reads `nowUs`. */
+  arm(usPerMs: number, nowUs: number, effects: Effect<never>[]): void {
+    const { changed, nowMs } = this;
+    if (changed.length === 0) return;
+    for (const queue of changed) {
+      const { name: timer } = queue;
+      const first = queue.timers.length === 0 ? null : queue.timers[0]!;
+      if (first === queue.running) continue;
+      queue.running = first;
+      if (first === null) effects.push({ type: 'cancelTimer', timer });
+      else {
+        const leftUs = this.isClockRead ? first.dueUs - nowUs : (first.atMs - nowMs) * usPerMs;
+        const us = timer === FLUSH ? 0 : Math.max(1, Math.round(leftUs));
+        effects.push({ type: 'setTimer', timer, minUs: us, maxUs: us });
+      }
+    }
+    changed.length = 0;
+  }
 }
 
 /**
@@ -130,38 +141,4 @@ function placeIn(queue: Queue, timer: Timer, deadline: Deadline): number {
     else low = middle + 1;
   }
   return low;
-}
-
-/** Returns the timer that has fired under this name. */
-export function expire(timers: Timers, name: string): Timer | null {
-  const queue = timers.queues.get(name);
-  const timer = queue?.running ?? null;
-  if (timer === null) return null;
-  queue!.running = null;
-  timers.changed.push(queue!);
-  return timer;
-}
-
-/** Adds the effects that bring the simulator's timers up to date. The shared clock reads `nowUs`. */
-export function armTimers(
-  timers: Timers,
-  usPerMs: number,
-  nowUs: number,
-  effects: Effect<never>[],
-): void {
-  const { changed, nowMs } = timers;
-  if (changed.length === 0) return;
-  for (const queue of changed) {
-    const { name: timer } = queue;
-    const first = queue.timers.length === 0 ? null : queue.timers[0]!;
-    if (first === queue.running) continue;
-    queue.running = first;
-    if (first === null) effects.push({ type: 'cancelTimer', timer });
-    else {
-      const leftUs = timers.isClockRead ? first.dueUs - nowUs : (first.atMs - nowMs) * usPerMs;
-      const us = timer === FLUSH ? 0 : Math.max(1, Math.round(leftUs));
-      effects.push({ type: 'setTimer', timer, minUs: us, maxUs: us });
-    }
-  }
-  changed.length = 0;
 }
