@@ -7,8 +7,8 @@ import {
   type ProgressView,
 } from '../../contract/index.ts';
 import { LogImage } from '../../sim/node/log-image.ts';
-import { DeferredInputs, type Deferral } from './deferred-inputs.ts';
-import { OpenRequests, type Tracking } from './open-requests.ts';
+import { DeferredInputs } from './deferred-inputs.ts';
+import { OpenRequests } from './open-requests.ts';
 import { UNNUMBERED, type LogChange, type ViewChange } from './reply.ts';
 import { reject, ShapeError } from './shape.ts';
 
@@ -24,8 +24,8 @@ export interface SavedMirror {
   readonly view: Omit<MirroredView, 'log'>;
   readonly log: Pick<LogImage, 'snapshotIndex' | 'snapshotTerm' | 'entries'>;
   readonly writes: number;
-  readonly deferred: Readonly<Deferral>;
-  readonly requests: Readonly<Tracking>;
+  readonly deferred: object;
+  readonly requests: object;
 }
 
 export class Mirror {
@@ -106,8 +106,8 @@ export class Mirror {
       view: { ...view, progress: view.progress?.slice() ?? null },
       log: { snapshotIndex, snapshotTerm, entries: entries.slice() },
       writes: this.#writes,
-      deferred: this.deferred.save(),
-      requests: this.requests.save(),
+      deferred: Object.assign({}, this.deferred),
+      requests: Object.assign({}, this.requests),
     };
   }
 
@@ -117,8 +117,8 @@ export class Mirror {
     this.view.log.saveSnapshot(log.snapshotIndex, log.snapshotTerm);
     this.view.log.append(log.snapshotIndex, log.entries, log.entries.length);
     this.#writes = writes;
-    this.deferred.restore(deferred);
-    this.requests.restore(requests);
+    Object.assign(this.deferred, deferred);
+    Object.assign(this.requests, requests);
   }
 
   /** Drops the entries up to `index`, except the last `keep` of them. */

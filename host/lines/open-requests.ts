@@ -20,27 +20,22 @@ interface Request {
   readonly ticks: number;
 }
 
-/** The state of an {@link OpenRequests} as plain data. */
-export interface Tracking {
-  /** Oldest first. The list is replaced, never modified. */
-  open: readonly Request[];
-  /** Counts inputs. Each entry for the service counts in place of the `applied` inputs. */
-  steps: number;
-  ticks: number;
-}
-
+/** A mirror saves it with a shallow copy of its fields. */
 export class OpenRequests {
-  readonly #state: Tracking = { open: [], steps: 0, ticks: 0 };
+  /** Oldest first. The list is replaced, never modified. */
+  private open: readonly Request[] = [];
+  /** Counts inputs. Each entry for the service counts in place of the `applied` inputs. */
+  private steps = 0;
+  private ticks = 0;
 
   /** Notes an input. Returns false if it repeats an open proposal or change, and is not to be sent. */
   admit(input: AnyInput): boolean {
     if (!('id' in input)) return true;
-    const state = this.#state;
     const { id } = input;
     const isRead = input.type === 'read';
     // A library that has forgotten a read needs the retry.
-    if (state.open.some((each) => each.id === id && each.isRead === isRead)) return isRead;
-    state.open = [...state.open, { id, isRead, steps: state.steps, ticks: state.ticks }];
+    if (this.open.some((each) => each.id === id && each.isRead === isRead)) return isRead;
+    this.open = [...this.open, { id, isRead, steps: this.steps, ticks: this.ticks }];
     return true;
   }
 
@@ -54,25 +49,23 @@ export class OpenRequests {
     effects: readonly Effect[],
     leader: PeerId,
   ): readonly Effect[] {
-    const state = this.#state;
     let hasAnswers = false;
     for (const effect of effects) {
-      if (effect.type === 'apply') state.steps += effect.entries.length;
+      if (effect.type === 'apply') this.steps += effect.entries.length;
       else hasAnswers ||= 'id' in effect;
     }
     const kept = hasAnswers ? effects.filter((each) => this.#close(each, input)) : effects;
     if (input === null || input.type === 'applied') return kept;
-    state.steps++;
-    if (isTick(input)) state.ticks++;
-    if (state.open.length === 0) return kept;
+    this.steps++;
+    if (isTick(input)) this.ticks++;
+    if (this.open.length === 0) return kept;
     const timeoutTicks = READ_TIMEOUT_ELECTIONS * tickSettings(config).electionTicks;
-    const expired = state.open.filter(
+    const expired = this.open.filter(
       ({ isRead, steps, ticks }) =>
-        isRead &&
-        (state.steps - steps >= READ_TIMEOUT_STEPS || state.ticks - ticks >= timeoutTicks),
+        isRead && (this.steps - steps >= READ_TIMEOUT_STEPS || this.ticks - ticks >= timeoutTicks),
     );
     if (expired.length === 0) return kept;
-    state.open = state.open.filter((each) => !expired.includes(each));
+    this.open = this.open.filter((each) => !expired.includes(each));
     const rejection = {
       type: 'requestDropped',
       leader,
@@ -85,21 +78,12 @@ export class OpenRequests {
   /** Closes the request that `effect` answers. Returns false if it is an answer to no open one. */
   #close(effect: Effect, input: AnyInput | null): boolean {
     if (!('id' in effect) || effect.type === 'callReturned') return true;
-    const state = this.#state;
     // A read and a proposal may be open under one id. The simulator reports an answer of the wrong type.
-    const named = state.open.filter(({ id }) => id === effect.id);
+    const named = this.open.filter(({ id }) => id === effect.id);
     const isRead =
       effect.type === 'requestDropped' ? input?.type === 'read' : effect.type === 'readReady';
     const request = named.find((each) => each.isRead === isRead) ?? named[0];
-    state.open = state.open.filter((each) => each !== request);
+    this.open = this.open.filter((each) => each !== request);
     return request !== undefined;
-  }
-
-  save(): Readonly<Tracking> {
-    return { ...this.#state };
-  }
-
-  restore(saved: Readonly<Tracking>): void {
-    Object.assign(this.#state, saved);
   }
 }
