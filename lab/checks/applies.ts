@@ -7,13 +7,13 @@ import { applyOrder, stateMachineSafety } from '../../sim/check/invariants/state
 import type { Ledger } from '../../sim/check/ledger.ts';
 import { sameCommand } from '../../sim/node/commands.ts';
 import type { LabEvent } from '../acts/act.ts';
-import { toEntryFact, type Logs } from './logs.ts';
+import { toEntryFact, type LogMonitor } from './logs.ts';
 import { Evaluations, type MonitorViolation, type Monitor } from './monitor.ts';
 
 export class ApplyMonitor implements Monitor {
   readonly evaluations = new Evaluations();
   private readonly ledger: Ledger;
-  private readonly logs: Logs;
+  private readonly logs: LogMonitor;
   private readonly termOf: (server: PeerId) => number;
   /** The last index that each server has applied. Absent if unknown. */
   private readonly lastApplied = new Map<PeerId, number>();
@@ -23,7 +23,7 @@ export class ApplyMonitor implements Monitor {
   /** The testers of 2020 and 2021 allow repeats: they ignore an index that was applied before. */
   constructor(
     ledger: Ledger,
-    logs: Logs,
+    logs: LogMonitor,
     termOf: (server: PeerId) => number,
     allowsRepeats = false,
   ) {

@@ -24,15 +24,7 @@ export function toEntryFact(index: number, { term, command }: LogEntry): EntryFa
   return { index, term, command: brief(command) };
 }
 
-/** The entries that leaders have sent. */
-export interface Logs {
-  /** Returns the latest term in which `command` was sent for `index`, or 0 if it never was. */
-  termOf(index: number, command: unknown): number;
-  /** Called when the first service applies `command` at `index`. */
-  applied(index: number, command: unknown): void;
-}
-
-export class LogMonitor implements Monitor, Logs {
+export class LogMonitor implements Monitor {
   readonly evaluations = new Evaluations();
   private readonly ledger: Ledger;
   /** For each index, one entry per term, newest last. */
@@ -54,11 +46,13 @@ export class LogMonitor implements Monitor, Logs {
     this.ledger = ledger;
   }
 
+  /** Returns the latest term in which `command` was sent for `index`, or 0 if it never was. */
   termOf(index: number, command: unknown): number {
     const sent = this.sent.get(index) ?? [];
     return sent.findLast((entry) => sameCommand(entry.command, command))?.term ?? 0;
   }
 
+  /** Called when the first service applies `command` at `index`. */
   applied(index: number, command: unknown): void {
     const newest = this.newest.get(index);
     if (newest !== undefined && sameCommand(newest.command, command)) this.confirmed.add(index);

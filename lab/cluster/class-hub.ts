@@ -25,13 +25,12 @@ import { WireStruct } from '../api/guest.ts';
 import { Persister, type OnStore } from '../api/persister.ts';
 import { Calls } from '../network/calls.ts';
 import type { RpcMessage } from '../network/rpc-message.ts';
-import type { ClassServers } from './class-peer.ts';
 import { ClassServer, type ServerWorld } from './class-server.ts';
 import { addEnvHint, checkedStart, checkedState, describeUserValue } from './guards.ts';
 import { GuestRaft } from './guest-raft.ts';
 
 /** Servers share no objects: arguments and replies are cloned, as if they had been serialised. */
-export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage> {
+export class ClassHub implements ServerWorld, Observer<RpcMessage> {
   readonly calls: Calls;
   /** Passed to the user's key/value service when a server starts. Null if that is not in use. */
   maxRaftState: number | null = null;
@@ -109,6 +108,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
 
   // Inputs from the simulator.
 
+  /** Builds a new incarnation of a server. */
   boot(id: PeerId): void {
     const { world } = this;
     world.notice({ kind: 'start', server: id });
@@ -119,8 +119,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
       }
     });
     const random = world.random(`server ${id}`);
-    const author = { make: this.make, maxRaftState: this.maxRaftState };
-    this.servers[id] = new ClassServer(author, id, world.size, persister, random, this);
+    this.servers[id] = new ClassServer(this.make, id, world.size, persister, random, this);
     world.interrupt();
   }
 
@@ -155,6 +154,7 @@ export class ClassHub implements ServerWorld, ClassServers, Observer<RpcMessage>
     return result;
   }
 
+  /** Delivers a call to its handler, or a reply to the waiting caller. */
   deliver(id: PeerId, from: PeerId, message: RpcMessage): void {
     if (message.type === 'reply') this.calls.settle(message.call, message.body);
     else this.serve(this.servers[id]!, from, message);

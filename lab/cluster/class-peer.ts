@@ -5,14 +5,13 @@
  */
 import {
   NONE,
-  type Command,
   type Effect,
   type Peer,
   type PeerId,
   type PeerView,
   type StepResult,
 } from '../../contract/peer.ts';
-import type { StartResult, StateResult } from '../api/api.ts';
+import type { ClassHub } from './class-hub.ts';
 import { withEnvHint } from './guards.ts';
 import {
   describeRpc,
@@ -22,16 +21,6 @@ import {
   type RpcMessage,
 } from '../network/rpc-message.ts';
 
-/** The servers behind the adapter. */
-export interface ClassServers {
-  /** Builds a new incarnation of a server. */
-  boot(id: PeerId): void;
-  getStateOf(id: PeerId): StateResult;
-  startAt(id: PeerId, command: Command): StartResult;
-  /** Delivers a call to its handler, or a reply to the waiting caller. */
-  deliver(id: PeerId, from: PeerId, message: RpcMessage): void;
-}
-
 const NO_LOG: PeerView['log'] = {
   snapshotIndex: 0,
   snapshotTerm: 0,
@@ -40,7 +29,7 @@ const NO_LOG: PeerView['log'] = {
   entryAt: () => undefined,
 };
 
-export function classPeer(servers: ClassServers): Peer<PeerView, RpcMessage> {
+export function classPeer(servers: ClassHub): Peer<PeerView, RpcMessage> {
   function observe(
     id: PeerId,
     effects: readonly Effect<RpcMessage>[] = [],

@@ -16,6 +16,8 @@ import { Channel, createLabEnv, checkResumedBySimulator } from './runtime.ts';
 
 /** What a server needs of its cluster. */
 export interface ServerWorld {
+  /** Passed to the user's key/value service. Null if that is not in use. */
+  readonly maxRaftState: number | null;
   nowMs(): number;
   sleep(ms: number, server?: PeerId): Promise<void>;
   /** Calls a method of another server. Resolves to null if the call fails. */
@@ -28,13 +30,6 @@ export interface ServerWorld {
   guestWorld(
     server: PeerId,
   ): Omit<GuestWorld, 'servers' | 'persister' | 'random' | 'call' | 'apply'>;
-}
-
-/** The user's implementation. */
-export interface Implementation {
-  readonly make: MakeRaft;
-  /** Passed to the user's key/value service. Null if that is not in use. */
-  readonly maxRaftState: number | null;
 }
 
 export class ClassServer {
@@ -52,7 +47,7 @@ export class ClassServer {
   private capture: { readonly done: Promise<void>; readonly sinceMs: number } | null = null;
 
   constructor(
-    { make, maxRaftState }: Implementation,
+    make: MakeRaft,
     id: PeerId,
     servers: number,
     persister: Persister,
@@ -78,6 +73,7 @@ export class ClassServer {
     const ends = Array.from({ length: servers }, (_, to) => this.end(to + 1));
     const env = createLabEnv(world, id, random, (task) => this.runTask(task));
     const { keyValue } = make;
+    const { maxRaftState } = world;
     if (keyValue === undefined || maxRaftState === null) {
       const applyCh = { send: (message: ApplyMsg) => this.send(message) };
       this.raft = make(ends, id - 1, persister, applyCh, env);

@@ -8,16 +8,37 @@ import type { ServiceLayer } from './services.ts';
 
 const LEADER_ROUNDS = 10;
 
+/** The tests' election timeout. A cluster that can elect a leader usually has by then. */
+export const ELECTION_TIMEOUT_MS = 1000;
+
+/** The virtual time limit of a test. */
+const TEST_LIMIT_MS = 120_000;
+
+/** The statistics of a test, counted from `begin`. */
+export interface LabFigures {
+  /** Virtual seconds. */
+  readonly seconds: number;
+  readonly peers: number;
+  readonly rpcs: number;
+  readonly bytes: number;
+  /** The increase of the highest applied index. */
+  readonly commands: number;
+}
+
 /**
  * Controls the servers and their links. The connected servers always form one clique. A
  * disconnected server keeps running in isolation.
  */
-export class LabServers<T extends ServiceLayer = ServiceLayer> {
+export class BaseHarness<T extends ServiceLayer = ServiceLayer> {
   readonly servers: number;
+  /** Anomalies that do not fail the test. */
+  readonly warnings: string[] = [];
   protected readonly cluster: LabCluster;
   protected readonly services: T;
   private readonly random: LabRandom;
   private readonly connected: boolean[];
+  private readonly madeMs: number;
+  private before: LabFigures = { seconds: 0, peers: 0, rpcs: 0, bytes: 0, commands: 0 };
 
   /** Starts all servers, then connects them one by one. */
   constructor(cluster: LabCluster, services: T) {
@@ -29,6 +50,7 @@ export class LabServers<T extends ServiceLayer = ServiceLayer> {
     cluster.onApply = (i, message) => this.services.apply(i, message);
     for (let i = 0; i < this.servers; i++) this.start1(i);
     for (let i = 0; i < this.servers; i++) this.connect(i);
+    this.madeMs = this.nowMs();
   }
 
   nowMs(): number {
@@ -174,36 +196,6 @@ export class LabServers<T extends ServiceLayer = ServiceLayer> {
   protected checkServices(): void {
     const { error } = this.services;
     if (error !== null) throw new LabFailure(error.what, error.atMs);
-  }
-}
-
-/** The tests' election timeout. A cluster that can elect a leader usually has by then. */
-export const ELECTION_TIMEOUT_MS = 1000;
-
-/** The virtual time limit of a test. */
-const TEST_LIMIT_MS = 120_000;
-
-/** The statistics of a test, counted from `begin`. */
-export interface LabFigures {
-  /** Virtual seconds. */
-  readonly seconds: number;
-  readonly peers: number;
-  readonly rpcs: number;
-  readonly bytes: number;
-  /** The increase of the highest applied index. */
-  readonly commands: number;
-}
-
-/** Adds a test's life cycle, time limit and statistics to {@link LabServers}. */
-export class BaseHarness<T extends ServiceLayer = ServiceLayer> extends LabServers<T> {
-  /** Anomalies that do not fail the test. */
-  readonly warnings: string[] = [];
-  private readonly madeMs: number;
-  private before: LabFigures = { seconds: 0, peers: 0, rpcs: 0, bytes: 0, commands: 0 };
-
-  constructor(cluster: LabCluster, services: T) {
-    super(cluster, services);
-    this.madeMs = this.nowMs();
   }
 
   /** Requests that reached server `i` since it last started. */

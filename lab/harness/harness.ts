@@ -24,11 +24,26 @@ export interface Committed {
   readonly command: LabCommand | undefined;
 }
 
+/** The initial conditions of a test. */
+export interface HarnessOptions {
+  readonly reliable: boolean;
+  /** Whether the services take snapshots. */
+  readonly snapshots: boolean;
+}
+
 /**
  * Waits for agreement. An entry counts as committed when a service has applied it, whether or not
  * its server is connected. The peers' commit indexes are never read.
  */
-export class Agreement extends BaseHarness<Services> {
+export class Harness extends BaseHarness<Services> {
+  constructor(cluster: LabCluster, options: HarnessOptions) {
+    const { reliable, snapshots } = options;
+    // Configure the network first, because servers send as soon as they start.
+    cluster.setReliable(reliable);
+    cluster.setLongDelays(true);
+    super(cluster, new Services(cluster, snapshots));
+  }
+
   /** Returns how many servers have ever applied `index`, and the command. Fails if they differ. */
   nCommitted(index: number): Committed {
     this.checkServices();
@@ -119,22 +134,5 @@ export class Agreement extends BaseHarness<Services> {
       await this.sleep(COMMIT_POLL_MS);
     }
     return false;
-  }
-}
-
-/** The initial conditions of a test. */
-export interface HarnessOptions {
-  readonly reliable: boolean;
-  /** Whether the services take snapshots. */
-  readonly snapshots: boolean;
-}
-
-export class Harness extends Agreement {
-  constructor(cluster: LabCluster, options: HarnessOptions) {
-    const { reliable, snapshots } = options;
-    // Configure the network first, because servers send as soon as they start.
-    cluster.setReliable(reliable);
-    cluster.setLongDelays(true);
-    super(cluster, new Services(cluster, snapshots));
   }
 }
