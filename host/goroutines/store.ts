@@ -128,7 +128,7 @@ export class Store implements LogView {
   withEntries({ first, entries }: Batch, writes: Write[]): Store {
     const { snapshotIndex, lastIndex, state, snapshot } = this;
     if (first === lastIndex + 1 && (this.others.at(-1)?.[0] ?? 0) < first) {
-      writes.push({ type: 'appendEntries', token: 0, after: lastIndex, entries });
+      writes.push(appendWrite(lastIndex, entries));
       const longer = new Store(state, snapshot, this.entries.concat(entries), this.others);
       if (!entries.some(isChange)) longer.#configuration = this.#configuration;
       return longer;
@@ -150,14 +150,7 @@ export class Store implements LogView {
     const log = this.entries.slice(0, after - snapshotIndex).concat(added);
     // Until the append is durable, the hidden entries in its range must survive.
     const kept = this.hidden().filter(([index]) => index > after && index <= last);
-    return this.changed(
-      all,
-      snapshot,
-      log,
-      { type: 'appendEntries', token: 0, after, entries: added },
-      writes,
-      kept,
-    );
+    return this.changed(all, snapshot, log, appendWrite(after, added), writes, kept);
   }
 
   /** `from` and `to` are inclusive. */
@@ -169,13 +162,7 @@ export class Store implements LogView {
     if (after >= Math.min(lastIndex, to))
       return this.changed(all, snapshot, this.entries, null, writes);
     const log = this.entries.slice(0, after - snapshotIndex);
-    return this.changed(
-      all,
-      snapshot,
-      log,
-      { type: 'appendEntries', token: 0, after, entries: [] },
-      writes,
-    );
+    return this.changed(all, snapshot, log, appendWrite(after, []), writes);
   }
 
   withSnapshot(snapshot: Snapshot, writes: Write[]): Store {
@@ -213,12 +200,7 @@ export class Store implements LogView {
     )
       after++;
     if (after < Math.max(stored.lastIndex, this.lastIndex))
-      writes.push({
-        type: 'appendEntries',
-        token: 0,
-        after,
-        entries: this.entries.slice(after - snapshotIndex),
-      });
+      writes.push(appendWrite(after, this.entries.slice(after - snapshotIndex)));
     return isFirst && !this.isEmpty
       ? [startingWrite(true), ...writes, startingWrite(false)]
       : writes;
@@ -255,6 +237,10 @@ export class Store implements LogView {
 
 function isChange(entry: Entry): entry is Entry & { readonly kind: 'config' } {
   return entry.kind === 'config';
+}
+
+function appendWrite(after: number, entries: readonly Entry[]): Write {
+  return { type: 'appendEntries', token: 0, after, entries };
 }
 
 function othersWrite(data: Others, says: string | null): Write {

@@ -12,7 +12,6 @@ import {
   Instance,
   type WasmFunction,
   type WasmGlobal,
-  type WasmInstance,
   type WasmMemory,
 } from './module/web-assembly.ts';
 import { Wasi } from './wasi.ts';
@@ -25,10 +24,9 @@ interface Exports {
   readonly view: WasmFunction;
   readonly entry: WasmFunction;
   readonly line: WasmFunction;
+  /** The conventional export that runs a module's static constructors. */
+  readonly _initialize?: WasmFunction;
 }
-
-/** The conventional export that runs a module's static constructors. */
-const CONSTRUCTORS = '_initialize';
 
 const PAGE = 65_536;
 const LINE_END = 10;
@@ -62,13 +60,8 @@ export class Machine {
       },
     });
     [this.#exports, this.#globals] = this.#begin();
-    const construct = (this.#exports as unknown as WasmInstance['exports'])[CONSTRUCTORS];
-    if (typeof construct !== 'function') return;
-    try {
-      construct();
-    } catch (error) {
-      throw toTrap(error, this.takeOutput());
-    }
+    const { _initialize: construct } = this.#exports;
+    if (typeof construct === 'function') this.#trapping(construct);
   }
 
   /** A view of the memory. It is replaced when the memory grows. */
@@ -83,12 +76,10 @@ export class Machine {
     this.#config = config;
     const { length } = input;
     const exports = this.#exports;
-    try {
+    return this.#trapping(() => {
       const address = this.#put(input);
       return call === 'step' ? exports.step(address, length) : exports.init(address, length);
-    } catch (error) {
-      throw toTrap(error, this.takeOutput());
-    }
+    });
   }
 
   /** Calls `line` and returns the reply, without its newline. Throws ProgramError on failure. */
@@ -120,20 +111,12 @@ export class Machine {
 
   /** Returns the address of the server's view. */
   view(): number {
-    try {
-      return this.#exports.view();
-    } catch (error) {
-      throw toTrap(error, this.takeOutput());
-    }
+    return this.#trapping(this.#exports.view);
   }
 
   /** The address of the entry at `index`. */
   entry(index: number): number {
-    try {
-      return this.#exports.entry(index);
-    } catch (error) {
-      throw toTrap(error, this.takeOutput());
-    }
+    return this.#trapping(() => this.#exports.entry(index));
   }
 
   /** Copies the state. `start` is the module's initial memory. */
@@ -153,6 +136,15 @@ export class Machine {
     });
     this.#wasi.sleptNs = image.sleptNs;
     this.takeOutput();
+  }
+
+  /** Runs code that calls the module. Throws Trap on failure. */
+  #trapping(call: () => number): number {
+    try {
+      return call();
+    } catch (error) {
+      throw toTrap(error, this.takeOutput());
+    }
   }
 
   /** Copies an input into the module's buffer, and returns its address. */

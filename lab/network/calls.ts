@@ -56,12 +56,12 @@ export class Calls {
 
   /** The call never reached a server. */
   unreachable(number: number): void {
-    this.failAfter(number, this.longDelays ? UNREACHABLE_LONG_MS : UNREACHABLE_MS);
+    void this.failAfter(number, this.longDelays ? UNREACHABLE_LONG_MS : UNREACHABLE_MS);
   }
 
   /** The request was lost in flight, after the usual network delay. */
   requestLost(number: number): void {
-    this.failAfter(number, REQUEST_DELAY_MS);
+    void this.failAfter(number, REQUEST_DELAY_MS);
   }
 
   /** A handler has started. `handlerIsGone` returns whether its server has been killed. */
@@ -111,12 +111,8 @@ export class Calls {
     if (this.open.has(call.number) && this.isLost(call)) this.settle(call.number, null);
   }
 
-  private failAfter(number: number, rangeMs: number): void {
-    void this.failIn(number, below(draw(this.key, number), rangeMs));
-  }
-
-  private async failIn(number: number, ms: number): Promise<void> {
-    await this.world.sleep(ms);
+  private async failAfter(number: number, rangeMs: number): Promise<void> {
+    await this.world.sleep(below(draw(this.key, number), rangeMs));
     this.settle(number, null);
   }
 }
