@@ -105,43 +105,33 @@ export function contractCases<S, M extends PeerMessage>(
       },
     };
   });
-  const { states = 'immutable' } = peer;
-  // A peer that declares itself unrepeatable is exempt from this case.
-  const repeated: ContractCase[] = [
-    {
-      name: 'does the same again when it is given the same',
-      check: () => {
-        all().forEach(({ hash }, i) => {
-          if (run(i + 1).hash !== hash) {
-            throw new Error(
-              `seed ${i + 1} gave another run the second time: ${peer.name} is impure`,
-            );
-          }
-        });
-        requireProgress(all(), false);
-      },
+  /** A case that makes each run `again` in some way, and expects its hash. */
+  const sameRuns = (
+    name: string,
+    again: (low: number, events: number) => string,
+    problem: string,
+  ): ContractCase => ({
+    name,
+    check: () => {
+      const at = all().findIndex(({ hash, events }, i) => again(i + 1, events) !== hash);
+      if (at >= 0) throw new Error(`seed ${at + 1} gave another run ${problem}`);
+      requireProgress(all(), false);
     },
-  ];
-  const restored: ContractCase[] = [
-    {
-      name: 'comes back to an earlier state, and goes on from there as it did',
-      check: () => {
-        all().forEach(({ hash, events }, i) => {
-          if (
-            hashAfterRestore(peer, contractSchedule(peer, i + 1), Math.floor(events / 2)) !== hash
-          ) {
-            throw new Error(
-              `seed ${i + 1} gave another run after a checkpoint: \`save\` or \`restore\` omits some state`,
-            );
-          }
-        });
-        requireProgress(all(), false);
-      },
-    },
-  ];
+  });
+  const repeated = sameRuns(
+    'does the same again when it is given the same',
+    (low) => run(low).hash,
+    `the second time: ${peer.name} is impure`,
+  );
+  const restored = sameRuns(
+    'comes back to an earlier state, and goes on from there as it did',
+    (low, events) => hashAfterRestore(peer, contractSchedule(peer, low), Math.floor(events / 2)),
+    'after a checkpoint: `save` or `restore` omits some state',
+  );
   return [
-    ...(states === 'unrepeatable' ? [] : repeated),
-    ...(states === 'mutable' ? restored : []),
+    // A peer that declares itself unrepeatable is exempt from this case.
+    ...(peer.states === 'unrepeatable' ? [] : [repeated]),
+    ...(peer.states === 'mutable' ? [restored] : []),
     ...rules,
   ];
 }

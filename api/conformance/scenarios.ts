@@ -225,16 +225,13 @@ function partition(links: readonly Link[], atMs: number, forMs: number): Fault {
   return { kind: 'partition', shape: 'groups', links, ...during(atMs, forMs) };
 }
 
-const EVERY_SERVER_ALONE = [1, 2, 3, 4, 5].map((server, i) =>
-  partition(
-    between(
-      [server],
-      [1, 2, 3, 4, 5].filter((id) => id !== server),
-    ),
-    400 + i * 450,
-    500,
-  ),
-);
+/** The links between `server` and all others. */
+function linksOf(server: PeerId): Link[] {
+  const others = ALL.filter((id) => id !== server);
+  return between([server], others);
+}
+
+const EVERY_SERVER_ALONE = ALL.map((server, i) => partition(linksOf(server), 400 + i * 450, 500));
 
 /** Networks that lose, duplicate, reorder and partition (Raft §5.1, §5.4.2). */
 const LINK_SCENARIOS: readonly Scenario[] = [
@@ -267,10 +264,7 @@ const LINK_SCENARIOS: readonly Scenario[] = [
     source: 'Raft §5.1',
     faults: [1, 3, 5].map((server, i) =>
       partition(
-        between(
-          [server],
-          [1, 2, 3, 4, 5].filter((id) => id !== server),
-        ).filter(([from]) => from === server),
+        linksOf(server).filter(([from]) => from === server),
         400 + i * 800,
         700,
       ),
