@@ -17,6 +17,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { systemErrorCode } from '../../lib/errors.ts';
 import { shortDigest } from '../../lib/node/digest.ts';
+import { isRunning } from '../../project/files/artefact.ts';
 
 /** The file in a claim that identifies its creator. */
 const CREATOR_FILE = 'maker.json';
@@ -114,12 +115,7 @@ export function thisProcess(): ProcessId {
 
 /** Whether the process is running on this machine. */
 export function isAlive({ pid, started }: ProcessId): boolean {
-  try {
-    process.kill(pid, 0);
-  } catch (error) {
-    // EPERM means that the process exists and belongs to another user.
-    if (!(error instanceof Error && 'code' in error && error.code === 'EPERM')) return false;
-  }
+  if (!isRunning(pid)) return false;
   const now = readStartTime(pid);
   return started === '' || now === '' || now === started;
 }

@@ -189,12 +189,14 @@ function discardAbandoned(path: string): void {
   }
 }
 
-function isRunning(pid: number): boolean {
+/** Whether a process with this id exists on this machine. */
+export function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return systemErrorCode(error) !== 'ESRCH';
+    // EPERM means that the process exists and belongs to another user.
+    return systemErrorCode(error) === 'EPERM';
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import type { PlantedBug } from '../../../scenarios/bugs/index.ts';
 import { hashName } from '../../../sim/random/mix.ts';
+import { sum } from '../../engine/sum.ts';
 import {
   geometricMean,
   mean,
@@ -164,8 +165,6 @@ function summariseStrategy(
     overallRatio(those.map(({ comparison }) => comparison));
   const tending = (to: 'better' | 'worse'): string[] =>
     compared.filter(({ comparison }) => tendency(comparison) === to).map(({ bug }) => bug);
-  const sum = (of: (each: Trial) => number): number =>
-    trials.reduce((all, each) => all + of(each), 0);
   return {
     strategy,
     hunts: trials.length,
@@ -177,10 +176,10 @@ function summariseStrategy(
     ratioHeldOut: ratioOver(compared.filter((row) => row.isHeldOut)),
     better: tending('better'),
     worse: tending('worse'),
-    events: sum(({ events }) => events),
-    runs: sum(({ runs }) => runs),
-    limited: sum(({ limited }) => limited),
-    seconds: sum(({ seconds }) => seconds),
+    events: sum(trials, ({ events }) => events),
+    runs: sum(trials, ({ runs }) => runs),
+    limited: sum(trials, ({ limited }) => limited),
+    seconds: sum(trials, ({ seconds }) => seconds),
   };
 }
 

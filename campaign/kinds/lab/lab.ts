@@ -14,6 +14,7 @@ import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campa
 import { chunkAt, type Chunk, type ChunkResult } from '../../engine/chunk.ts';
 import type { Plan } from '../../engine/kind.ts';
 import { addRun, NO_RUN_DIGEST, addDigests, type RunDigest } from '../../engine/run-digest.ts';
+import { sum } from '../../engine/sum.ts';
 import { startThreads, type Workers } from '../../engine/workers.ts';
 import {
   confirmLabFailure,
@@ -82,8 +83,8 @@ export async function runLabCampaign(
     jobAt: (index) => chunkAt(index, last - first + 1n, (number) => labRunAt(spec, first + number)),
     progressOf: ({ totals }) => ({
       done: totals.length,
-      events: sum(totals.map(({ events }) => events)),
-      simulatedUs: sum(totals.map(({ seconds }) => seconds)) * 1_000_000,
+      events: sum(totals, ({ events }) => events),
+      simulatedUs: sum(totals, ({ seconds }) => seconds) * 1_000_000,
       found: totals.filter(({ verdict }) => verdict === 'failed').length,
     }),
     add(result) {
@@ -108,9 +109,9 @@ export function labTotalsOf({ tests }: LabSpec, sums: LabSums): LabTotals {
     testTotalsOf(sums.tests.find((each) => each.test === test) ?? noRunsOf(test)),
   );
   return {
-    runs: sum(totals.map(({ runs }) => runs)),
-    failed: sum(totals.map(({ failed }) => failed)),
-    limited: sum(totals.map(({ limits }) => limits)),
+    runs: sum(totals, ({ runs }) => runs),
+    failed: sum(totals, ({ failed }) => failed),
+    limited: sum(totals, ({ limits }) => limits),
     repeats,
     events,
     seconds,
@@ -151,10 +152,6 @@ function sumsOfRun({ test, seed, verdict, seconds, rpcs, bytes }: LabTally): Lab
 
 function noRunsOf(test: string): LabTestSums {
   return { test, runs: 0, failed: 0, limits: 0, failedSeeds: [], seconds: [], rpcs: [], bytes: [] };
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }
 
 /** For an even number of values, the median is the lower of the middle two. */

@@ -1,12 +1,10 @@
 /** Edits one of the user's JSON files, and keeps every byte that the edit does not concern. */
-import { createRequire } from 'node:module';
 import type * as Jsonc from 'jsonc-parser';
 import { RaftSimError } from '../../../lib/errors.ts';
+import { loadOnDemand } from '../../../lib/node/on-demand.ts';
 import { readBytes } from '../../../project/files/read-text.ts';
 
-// Other commands should not pay for loading it.
-export const jsonc = (): typeof Jsonc =>
-  createRequire(import.meta.url)('jsonc-parser') as typeof Jsonc;
+export const jsonc = (): typeof Jsonc => loadOnDemand('jsonc-parser') as typeof Jsonc;
 
 /** Throws RaftSimError: E_FILE, E_TOO_LARGE, or E_ENCODING for UTF-16. */
 export function readJsonBytes(source: string): Buffer {

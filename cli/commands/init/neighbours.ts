@@ -1,6 +1,4 @@
 /** Keeps the files of a template out of the way of an existing project's compiler. */
-import { readdirSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import type * as GetTsconfig from 'get-tsconfig';
 import type { ParseError } from 'jsonc-parser';
@@ -8,9 +6,8 @@ import { jsonc, readJsonBytes, textOf, withMember } from './json-file.ts';
 import type { Revision } from './write-project.ts';
 import { foldersUp } from '../../../lib/node/find-upwards.ts';
 import { isFile } from '../../../lib/node/file-kind.ts';
-
-// Other commands should not pay for loading it.
-const load = (name: string): unknown => createRequire(import.meta.url)(name);
+import { loadOnDemand } from '../../../lib/node/on-demand.ts';
+import { namesIn } from '../../../project/config/find-config.ts';
 
 /**
  * Returns the revisions that exclude `paths` from each tsconfig that would compile one of them, with
@@ -29,20 +26,15 @@ export function excludeFromCompilers(
 }
 
 function listConfigs(directory: string): string[] {
-  try {
-    const names = readdirSync(directory).filter((name) => /^tsconfig(?:\..+)?\.json$/.test(name));
-    return names
-      .toSorted()
-      .map((name) => join(directory, name))
-      .filter(isFile);
-  } catch {
-    return [];
-  }
+  return namesIn(directory)
+    .filter((name) => /^tsconfig(?:\..+)?\.json$/.test(name))
+    .map((name) => join(directory, name))
+    .filter(isFile);
 }
 
 /** Adds to the configuration's `exclude`, and keeps its comments and its layout. */
 function exclude(paths: ReadonlyMap<string, string>, path: string): Revision | null {
-  const { createFilesMatcher, parseTsconfig } = load('get-tsconfig') as typeof GetTsconfig;
+  const { createFilesMatcher, parseTsconfig } = loadOnDemand('get-tsconfig') as typeof GetTsconfig;
   const original = readJsonBytes(path);
   const errors: ParseError[] = [];
   const own: unknown = jsonc().parse(textOf(original), errors, { allowTrailingComma: true });

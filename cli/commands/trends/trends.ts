@@ -1,6 +1,7 @@
 /** `raft-sim trends`: summarises a history of campaigns. */
 import { readHistory } from '../../../campaign/history/history.ts';
 import { computeTrends, type Trends } from '../../../campaign/history/trends.ts';
+import { withoutBigints } from '../../../campaign/journal/file.ts';
 import { printable, RaftSimError, jsonText } from '../../../lib/errors.ts';
 import { writeArtefactTo } from '../../../project/files/artefact.ts';
 import { fillHelp } from '../../output/help.ts';
@@ -95,10 +96,5 @@ function trendsJson({ trends, unread }: Trends): string {
     })),
     unread: unread.map(({ code, message }) => ({ code, message })),
   };
-  const plain: unknown = JSON.parse(
-    JSON.stringify(file, (_, value: unknown) =>
-      typeof value === 'bigint' ? String(value) : value,
-    ),
-  );
-  return `${jsonText(plain, 1)}\n`;
+  return `${jsonText(withoutBigints(file), 1)}\n`;
 }
