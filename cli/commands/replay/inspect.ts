@@ -232,11 +232,8 @@ type Stops = ReadonlyMap<number, readonly string[]>;
 function selectStops(recording: Recording, options: InspectOptions): Stops {
   const { inspectAt, breakAtCause, breakAtViolation, breakOn } = options;
   const stops = new Map<number, string[]>();
-  const add = (number: number, reason: string): void => {
-    const reasons = stops.get(number);
-    if (reasons === undefined) stops.set(number, [reason]);
-    else reasons.push(reason);
-  };
+  const add = (number: number, reason: string): number =>
+    stops.getOrInsert(number, []).push(reason);
   if (inspectAt !== undefined) add(checkNumber(recording, inspectAt), `--inspect-at ${inspectAt}`);
   if (breakAtCause === true) add(findCause(recording), '--break-at-cause');
   if (breakAtViolation === true)

@@ -33,7 +33,7 @@ export function findSourceLine(path: string, line: number): SourceLine | null {
   // Connecting is what reports the loaded scripts.
   inspectorSession();
   const candidates = scripts.containing(file).flatMap(({ scriptId, name: url }) =>
-    breakableLocations(scriptId).flatMap((location) => {
+    breakable.getOrInsertComputed(scriptId, breakableLocations).flatMap((location) => {
       const { lineNumber, columnNumber } = location;
       const place = scripts.locate(location)?.place;
       if (place?.file !== file || place.line < line) return [];
@@ -50,8 +50,6 @@ const breakable = new Map<string, readonly Debugger.BreakLocation[]>();
 
 /** The locations of a script at which V8 can pause. */
 function breakableLocations(scriptId: string): readonly Debugger.BreakLocation[] {
-  const known = breakable.get(scriptId);
-  if (known !== undefined) return known;
   const all: Debugger.BreakLocation[] = [];
   // V8 returns at most 1,000 locations for one request.
   for (let start = { scriptId, lineNumber: 0, columnNumber: 0 }; ;) {
@@ -64,7 +62,6 @@ function breakableLocations(scriptId: string): readonly Debugger.BreakLocation[]
     all.push(...locations);
     start = { scriptId, lineNumber: last.lineNumber, columnNumber: (last.columnNumber ?? 0) + 1 };
   }
-  breakable.set(scriptId, all);
   return all;
 }
 
@@ -85,14 +82,10 @@ interface Scan {
 const scans = new WeakMap<Recording, Map<string, Scan>>();
 
 function scanOf(recording: Recording, { file, line }: SourceLine): Scan {
-  const byLine = scans.get(recording) ?? new Map<string, Scan>();
-  scans.set(recording, byLine);
-  const key = `${file}:${line}`;
-  if (!byLine.has(key)) {
+  return scans.getOrInsert(recording, new Map()).getOrInsertComputed(`${file}:${line}`, () => {
     const simulation = simulate({ peer: recording.peer, ...recording.schedule, strict: true });
-    byLine.set(key, { simulation, events: new Set(), next: 0 });
-  }
-  return byLine.get(key)!;
+    return { simulation, events: new Set(), next: 0 };
+  });
 }
 
 /** Whether event `number` executes a line. The run is repeated up to there, once for each line. */

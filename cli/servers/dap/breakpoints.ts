@@ -318,13 +318,10 @@ const divergences = new WeakMap<Line, number>();
 
 /** The first position at which a branch differs from its parent, or -1. */
 function findDivergence({ line, lines }: Session): number {
-  if (line.origin === null) return -1;
-  if (!divergences.has(line)) {
-    const { rows, first } = align(lines[line.origin.parent]!.recording, line.recording);
-    divergences.set(
-      line,
-      first < 0 ? -1 : (rows.slice(first).find(({ b }) => b >= 0)?.b ?? line.recording.length),
-    );
-  }
-  return divergences.get(line)!;
+  const { origin, recording } = line;
+  if (origin === null) return -1;
+  return divergences.getOrInsertComputed(line, () => {
+    const { rows, first } = align(lines[origin.parent]!.recording, recording);
+    return first < 0 ? -1 : (rows.slice(first).find(({ b }) => b >= 0)?.b ?? recording.length);
+  });
 }

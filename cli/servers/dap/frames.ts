@@ -79,8 +79,7 @@ function handlerOfNext({ session: { recording, next }, handlers }: Debuggee): Ca
   if (discarded !== null) return null;
   const about = arrived?.kind ?? (name === 'timer' || name === 'ask' ? what : '');
   const key = `${name} ${about} ${recording.viewAt(node, number)?.role}`;
-  if (!handlers.has(key)) handlers.set(key, findHandler(traceCode(recording, number)));
-  return handlers.get(key)!;
+  return handlers.getOrInsertComputed(key, () => findHandler(traceCode(recording, number)));
 }
 
 function eventFrame(
