@@ -11,7 +11,7 @@ import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { writeArtefact } from '../../project/files/artefact.ts';
 import { readTextFile } from '../../project/files/read-text.ts';
 import type { CampaignKind, JournalFile } from './campaign-kind.ts';
-import { reasonToRerun } from './compatibility.ts';
+import { changedInput } from './compatibility.ts';
 import { parseJournal, printJournal } from './file.ts';
 import {
   claimJournal,
@@ -115,7 +115,9 @@ export function discardJournal(path: string): void {
 
 /** A completed campaign always runs again, so that no command prints a stored verdict as its own. */
 export function reasonToRestart(file: JournalFile<unknown, unknown>): string | null {
-  return isFinished(file) ? 'a completed result is not reused' : reasonToRerun(file);
+  if (isFinished(file)) return 'a completed result is not reused';
+  const changed = changedInput(file);
+  return changed === null ? null : `there is a change in ${changed}`;
 }
 
 function isFinished({ ended, isReporting }: JournalFile<unknown, unknown>): boolean {

@@ -3,11 +3,10 @@ import { timelineOf } from '../../../debugger/event-facts.ts';
 import type { Vocabulary } from '../../../record/predicates/facts.ts';
 import { firstMatch, parseQuery } from '../../../record/predicates/query.ts';
 import { Recording } from '../../../record/recording.ts';
-import { withCheckChoice } from '../../../scenarios/recipes/scenario.ts';
 import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { JobKind } from '../../engine/kind.ts';
 import type { PeerRange } from '../../engine/seeds.ts';
-import { generateRun, registeredScenario } from '../fuzz/runs.ts';
+import { generateRun, scenarioOf } from '../fuzz/runs.ts';
 
 /** The parameters that generate a run from a seed. Plain data. */
 export interface Population extends PeerRange {
@@ -41,7 +40,7 @@ export interface Replies {
 }
 
 export function recordSeed(population: Population, value: bigint): Recording {
-  const scenario = withCheckChoice(registeredScenario(population.scenario), population.rules);
+  const scenario = scenarioOf(population);
   const { schedule } = generateRun(scenario, population, value);
   return new Recording(scenario.peer, schedule, { strict: false });
 }

@@ -1,4 +1,5 @@
 /** The worker side of `crash-points`: tries a batch of crash points. */
+import { subjectNamed } from '../../../project/config/under-test.ts';
 import { identityOf } from '../../../record/cause/identity.ts';
 import type { CrashPoint } from '../../../search/crash-points/find.ts';
 import {
@@ -11,7 +12,6 @@ import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { identityDigest } from '../../engine/failure-log.ts';
 import type { JobKind, LimitNote } from '../../engine/kind.ts';
 import { beginRun } from '../../watchdog/status.ts';
-import { registeredScenario } from '../fuzz/runs.ts';
 
 /** A finding with the digest of its identity. */
 export type DistinctFinding = CrashFinding & { readonly identity?: string | undefined };
@@ -37,7 +37,7 @@ export const crashPointJobs: JobKind<Schedule, readonly CrashPoint[], CrashResul
   name: 'crash-points',
   sourceOf: (points) => `crash points from decision ${points[0]!.position} on`,
   run(base, points) {
-    const { peer } = registeredScenario(base.scenario);
+    const { peer } = subjectNamed(base.scenario);
     const trials = new CrashTrials(peer, base);
     const firsts = new Map<string, DistinctFinding>();
     let sums: Omit<CrashOutcome, 'findings'> = { runs: 0, events: 0, limits: 0 };

@@ -2,8 +2,9 @@ import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { backwards } from '../../engine/testing.ts';
 import { runFuzz } from './fuzz.ts';
-import { fuzzJobs, registeredScenario } from './runs.ts';
+import { fuzzJobs } from './runs.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
+import { subjectNamed } from '../../../project/config/under-test.ts';
 
 /** The first failure of these seeds is inside a later chunk. */
 const spec = {
@@ -37,7 +38,7 @@ async function campaign(more = {}) {
   const single = { run: (job) => (turn = turn.then(() => perform(job))), destroy() {} };
   const request = {
     spec,
-    scenario: registeredScenario(spec.scenario),
+    scenario: subjectNamed(spec.scenario),
     jobs: 1,
     timeMs: null,
     maxFailures: 1,

@@ -2,12 +2,13 @@ import { existsSync } from 'node:fs';
 import { BroadcastChannel } from 'node:worker_threads';
 import { expect, test } from '@jest/globals';
 import { RaftSimError } from '../../../lib/errors.ts';
+import { subjectNamed } from '../../../project/config/under-test.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { backwards } from '../../engine/testing.ts';
 import type { FailureReport } from '../../failures/failure.ts';
 import { FirstFailure } from './first-failure.ts';
 import { runFuzz, type FuzzResult } from './fuzz.ts';
-import { fuzzJobs, registeredScenario, type FuzzJob } from './runs.ts';
+import { fuzzJobs, type FuzzJob } from './runs.ts';
 
 const spec = { scenario: 'canary@uniform', peersMin: 3, peersMax: 3, firstSeed: 1n, lastSeed: 24n };
 
@@ -23,7 +24,7 @@ async function campaign(afterwards?: () => void) {
   });
   const request = {
     spec,
-    scenario: registeredScenario(spec.scenario),
+    scenario: subjectNamed(spec.scenario),
     jobs: 3,
     timeMs: null,
     maxFailures: 1,

@@ -30,7 +30,7 @@ export async function reportEarlierCrashPoints(
 ): Promise<ExitCode> {
   const { request, state, earlierRelease } = merged;
   const { tried, runs, failed, limited } = state;
-  const scenario = knownScenario(request.scenario, request.source);
+  const scenario = knownScenario(request, request.source);
   const isOwn = ({ engine, peer, schedule }: StoredRun): boolean =>
     engine.version === earlierRelease &&
     peer.name === scenario.peer.name &&

@@ -7,9 +7,9 @@ import { formatSeeds } from '../../../../campaign/engine/seed-set.ts';
 import { MAX_SEED } from '../../../../campaign/engine/seeds.ts';
 import type { JournalFile } from '../../../../campaign/journal/campaign-kind.ts';
 import {
-  changedInput,
   checkEngine,
   divergedError,
+  requireSameInputs,
 } from '../../../../campaign/journal/compatibility.ts';
 import {
   discardJournal,
@@ -177,15 +177,8 @@ async function resume(terminal: Terminal, command: Command, path: string): Promi
   const build = await buildOwnTests({
     race: stored.race,
   });
-  const changed = changedInput(file);
-  if (changed !== null) {
-    throw new RaftSimError('E_DIVERGED', {
-      source: path,
-      found: `runs from before a change in ${changed}`,
-      expected: 'runs of the code under test',
-      hint: 'Undo the edit, or start a new campaign without --resume.',
-    });
-  }
+  const hint = 'Undo the edit, or start a new campaign without --resume.';
+  requireSameInputs(file, path, 'E_DIVERGED', hint);
   const asked = requestOf(command, command.args, build);
   if (asked.toolchain !== stored.toolchain)
     throw divergedError(path, asked.toolchain, stored.toolchain);
