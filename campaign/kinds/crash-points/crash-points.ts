@@ -9,22 +9,23 @@ import {
   sampleEvenly,
   type CrashPoint,
 } from '../../../search/crash-points/find.ts';
-import type { CrashFinding } from '../../../search/crash-points/trials.ts';
-import {
-  addCheckCounts,
-  NO_CHECK_COUNTS,
-  type CheckCounts,
-} from '../../../sim/check/invariants/catalogue.ts';
 import { formatSeed } from '../../../sim/random/choose.ts';
 import { runSchedule } from '../../../sim/run.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { runCampaign, type CampaignHost, type Outcome } from '../../engine/campaign.ts';
 import { signatureDigest } from '../../engine/failure-log.ts';
-import type { JobFindings, Plan, Progress } from '../../engine/kind.ts';
+import type { Plan, Progress } from '../../engine/kind.ts';
 import { jobsOfShard, type Shard } from '../../engine/shard.ts';
 import { startThreads } from '../../engine/workers.ts';
 import { confirmFailure, reportFailure, type FailureReport } from '../../failures/failure.ts';
-import { crashPointJobs, type CrashResult, type DistinctFinding } from './runs.ts';
+import {
+  addCrashTotals,
+  crashPointJobs,
+  NO_CRASHES,
+  type CrashResult,
+  type CrashTotals,
+  type DistinctFinding,
+} from './runs.ts';
 
 /** Enough to amortise replaying up to the first point, and few enough to balance the workers. */
 const POINTS_PER_TASK = 25;
@@ -70,32 +71,6 @@ export interface CrashSearch extends Outcome<CrashFailure>, CrashTotals, CrashPl
   readonly shard?: Shard | undefined;
 }
 
-export interface CrashTotals {
-  /** How many points were tried. */
-  readonly tried: number;
-  readonly runs: number;
-  readonly events: number;
-  /** Runs that were cut short by a limit. */
-  readonly limited: number;
-  /** Explains the first violation that was withheld, if one was. */
-  readonly withheld?: string | undefined;
-  /** Absent if some runs are from a version that did not count checks. */
-  readonly checks?: CheckCounts | undefined;
-}
-
-export const NO_CRASHES = { tried: 0, runs: 0, events: 0, limited: 0, checks: NO_CHECK_COUNTS };
-
-export function addCrashTotals(a: CrashTotals, b: CrashTotals): CrashTotals {
-  return {
-    tried: a.tried + b.tried,
-    runs: a.runs + b.runs,
-    events: a.events + b.events,
-    limited: a.limited + b.limited,
-    withheld: a.withheld ?? b.withheld,
-    checks: a.checks && b.checks && addCheckCounts(a.checks, b.checks),
-  };
-}
-
 /** Deterministic. */
 export function findCrashPlaces({
   scenario,
@@ -122,7 +97,27 @@ export async function searchCrashPoints(
   const points = chosen.slice(Number(first), Number(last) + 1);
   // A violation that the run has without any inserted crash is not a finding.
   const signatures = base.violation === null ? [] : [signatureDigest(base.violation)];
-  const plan = new CrashPlan(request, points, signatures);
+  const seed = BigInt(formatSeed(request.schedule.seed));
+  let totals: CrashTotals = NO_CRASHES;
+  const plan: Plan<readonly CrashPoint[], CrashResult, DistinctFinding, CrashFailure> = {
+    jobAt(index) {
+      const job = points.slice(index * POINTS_PER_TASK, (index + 1) * POINTS_PER_TASK);
+      return job.length === 0 ? undefined : job;
+    },
+    progressOf({ tried, events, findings, further }) {
+      return { done: tried, events, found: findings.length + further };
+    },
+    add({ findings, further, lost = [], ...more }) {
+      totals = addCrashTotals(totals, more);
+      return { failures: findings, further, limits: lost.map((note) => ({ ...note, seed })) };
+    },
+    signatureOf({ violation, identity }) {
+      const signature = signatureDigest(violation);
+      return signatures.includes(signature) ? signature : (identity ?? signature);
+    },
+    triage: (finding) => triageCrash(request, finding),
+    confirm: ({ report }) => confirmFailure(request.scenario, report),
+  };
   const worth = Math.ceil(points.length / (POINTS_PER_TASK * TASKS_PER_WORKER));
   const workers = startThreads(crashPointJobs, base.schedule, Math.max(1, Math.min(jobs, worth)));
   const outcome = await runCampaign(
@@ -135,49 +130,7 @@ export async function searchCrashPoints(
     workers,
     { ...host, onProgress: (progress) => host.onProgress(progress, points.length) },
   );
-  return { ...outcome, ...places, shard, ...plan.totals };
-}
-
-class CrashPlan implements Plan<readonly CrashPoint[], CrashResult, CrashFinding, CrashFailure> {
-  totals: CrashTotals = NO_CRASHES;
-  private readonly request: CrashRequest;
-  private readonly points: readonly CrashPoint[];
-  private readonly ignored: readonly string[];
-
-  constructor(request: CrashRequest, points: readonly CrashPoint[], ignored: readonly string[]) {
-    this.ignored = ignored;
-    this.request = request;
-    this.points = points;
-  }
-
-  jobAt(index: number): readonly CrashPoint[] | undefined {
-    const job = this.points.slice(index * POINTS_PER_TASK, (index + 1) * POINTS_PER_TASK);
-    return job.length === 0 ? undefined : job;
-  }
-
-  progressOf({ points, events, findings, further }: CrashResult): Partial<Progress> {
-    return { done: points, events, found: findings.length + further };
-  }
-
-  add(result: CrashResult): JobFindings<CrashFinding> {
-    const { points, limits, findings, further, lost = [], ...more } = result;
-    const seed = BigInt(formatSeed(this.request.schedule.seed));
-    this.totals = addCrashTotals(this.totals, { ...more, tried: points, limited: limits });
-    return { failures: findings, further, limits: lost.map((note) => ({ ...note, seed })) };
-  }
-
-  signatureOf({ violation, identity }: DistinctFinding): string {
-    const signature = signatureDigest(violation);
-    return this.ignored.includes(signature) ? signature : (identity ?? signature);
-  }
-
-  triage(finding: CrashFinding): CrashFailure {
-    return triageCrash(this.request, finding);
-  }
-
-  confirm({ report }: CrashFailure): Promise<void> {
-    return confirmFailure(this.request.scenario, report);
-  }
+  return { ...outcome, ...places, shard, ...totals };
 }
 
 /** Reports a finding, as `reportFailure` does. */
