@@ -6,6 +6,7 @@
  */
 import { printable, type RaftSimError } from '../lib/errors.ts';
 import { ExitCode, exitCodeFor } from '../lib/node/exit-codes.ts';
+import type { CampaignReport } from '../project/config/reporter.ts';
 import { plural } from '../record/format/format.ts';
 import type { CheckResult } from '../sim/check/invariants/catalogue.ts';
 import type { RunOutcome } from '../sim/run.ts';
@@ -63,16 +64,8 @@ export interface Evidence {
   readonly gaps?: readonly string[];
 }
 
-/** The outcomes, worst first. Only `passed` has the exit code 0. */
-export type Outcome =
-  | 'diverged'
-  | 'failed'
-  | 'error'
-  | 'lost'
-  | 'limited'
-  | 'nothing'
-  | 'untested'
-  | 'passed';
+/** Only `passed` has the exit code 0. */
+export type Outcome = CampaignReport['verdict'];
 
 export interface Verdict {
   readonly verdict: Outcome;

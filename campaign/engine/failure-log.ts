@@ -8,7 +8,9 @@ import { shortDigest } from '../../lib/node/digest.ts';
 
 /** The failures found before an interruption. */
 export interface KnownFailures {
+  /** The signatures of the triaged failures. */
   readonly signatures: readonly string[];
+  /** The number of failures that were not triaged: duplicates, or beyond `maxFailures`. */
   readonly furtherFailures: number;
 }
 

@@ -13,12 +13,7 @@ const MANAGERS = {
 type Name = keyof typeof MANAGERS;
 const NAMES = Object.keys(MANAGERS) as Name[];
 
-export interface PackageManager {
-  readonly name: Name;
-  readonly exec: string;
-  readonly add: string;
-  readonly lockFile: string;
-}
+export type PackageManager = { readonly name: Name } & (typeof MANAGERS)[Name];
 
 /**
  * The manager that the nearest `packageManager` field or lock file names, at or above `directory`.

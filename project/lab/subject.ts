@@ -124,13 +124,8 @@ function withErrorSource(path: string, subject: LabSubject): LabSubject {
     }
   };
   return {
-    name: subject.name,
-    peer: subject.peer,
-    solution: subject.solution,
-    messageKinds: subject.messageKinds,
-    disabled: subject.disabled,
+    ...subject,
     without: (names) => withErrorSource(path, subject.without(names)),
-    checkResults: (counts) => subject.checkResults(counts),
     describe(message): string {
       try {
         return subject.describe(message);

@@ -3,16 +3,11 @@ import { timelineOf } from '../../../debugger/event-facts.ts';
 import type { Vocabulary } from '../../../record/predicates/facts.ts';
 import { firstMatch, parseQuery } from '../../../record/predicates/query.ts';
 import { Recording } from '../../../record/recording.ts';
-import type { RuleChoice } from '../../../sim/schedule/config.ts';
 import type { JobKind } from '../../engine/kind.ts';
-import type { PeerRange } from '../../engine/seeds.ts';
-import { generateRun, scenarioOf } from '../fuzz/runs.ts';
+import { generateRun, scenarioOf, type FuzzSpec } from '../fuzz/runs.ts';
 
 /** The parameters that generate a run from a seed. Plain data. */
-export interface Population extends PeerRange {
-  readonly scenario: string;
-  readonly rules: RuleChoice;
-}
+export type Population = Pick<FuzzSpec, 'scenario' | 'rules' | 'peersMin' | 'peersMax'>;
 
 export interface Question extends Population {
   readonly query: string;

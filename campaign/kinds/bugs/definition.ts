@@ -31,7 +31,6 @@ import {
   trialJobs,
   type TrialRequest,
   type Trial,
-  type TrialConditions,
   type TrialId,
 } from './trial.ts';
 
@@ -130,7 +129,7 @@ export async function runTrials(
   request: TrialRequest,
   jobs: number,
   host: CampaignHost,
-  workers: Workers<TrialId, Trial> = startThreads(trialJobs, conditionsOf(request), jobs),
+  workers: Workers<TrialId, Trial> = startThreads(trialJobs, request, jobs),
 ): Promise<TrialsOutcome> {
   const done: Trial[] = [];
   const { first, last } = trialRange(request);
@@ -150,8 +149,4 @@ export async function runTrials(
   const { error, elapsedMs } = await runCampaign(plan, { jobs }, workers, host);
   const isComplete = BigInt(done.length) === last - first + 1n;
   return { request, trials: done, isComplete, error, elapsedMs };
-}
-
-function conditionsOf({ cap, peersMin, peersMax, series, rules }: TrialRequest): TrialConditions {
-  return { cap, peersMin, peersMax, series, rules };
 }

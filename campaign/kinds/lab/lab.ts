@@ -49,16 +49,11 @@ export interface LabRequest {
 }
 
 /** The reported totals of a campaign. */
-export interface LabTotals {
+export interface LabTotals extends Pick<LabSums, 'repeats' | 'events' | 'seconds'> {
   readonly runs: number;
   readonly failed: number;
   /** Runs that were cut short. */
   readonly limited: number;
-  /** Runs that were repeated to check determinism. */
-  readonly repeats: number;
-  readonly events: number;
-  /** Simulated time. */
-  readonly seconds: number;
   readonly tests: readonly LabTestTotals[];
   /** A digest over the hashes of all runs. */
   readonly hash: string;

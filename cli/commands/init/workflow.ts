@@ -3,12 +3,7 @@ import { existsSync } from 'node:fs';
 import { join, posix, relative, resolve, sep } from 'node:path';
 import { folderWith, foldersUp } from '../../../lib/node/find-upwards.ts';
 import { packageManagerOf } from '../../../project/files/package-manager.ts';
-
-export interface Workflow {
-  /** A path that is not taken. It is absolute if `directory` is. */
-  readonly path: string;
-  readonly content: string;
-}
+import type { NewFile } from './write-project.ts';
 
 const SETUP_GO = `
       - uses: actions/setup-go@v7
@@ -18,13 +13,14 @@ const SETUP_GO = `
 
 /**
  * A workflow that runs `scripts` of the project in `directory`. GitHub reads workflows only at the root
- * of a repository. A project that is in none is taken to become one.
+ * of a repository. A project that is in none is taken to become one. The path is not taken, and is absolute
+ * if `directory` is.
  */
 export function workflowOf(
   directory: string,
   scripts: readonly string[],
   needsGo: boolean,
-): Workflow {
+): NewFile {
   const project = resolve(directory);
   const root = folderWith(project, '.git') ?? project;
   const fromRoot = (folder: string): string => relative(root, folder).replaceAll(sep, '/') || '.';

@@ -11,13 +11,14 @@ import type { LabFailureReport } from '../../../campaign/kinds/lab/failure.ts';
 import {
   runLabCampaign,
   type LabOutcome,
+  type LabRequest,
   type LabTestTotals,
 } from '../../../campaign/kinds/lab/lab.ts';
-import { labRunCount, type LabSpec } from '../../../campaign/kinds/lab/runs.ts';
+import { labRunCount } from '../../../campaign/kinds/lab/runs.ts';
 import { withRelease } from '../../../campaign/verdict.ts';
 import { LAB_TESTS } from '../../../lab/suite/index.ts';
 import { printable } from '../../../lib/errors.ts';
-import { subjectUnderTest, type LabSubject } from '../../../project/lab/subject.ts';
+import { subjectUnderTest } from '../../../project/lab/subject.ts';
 import { nameUnderTest } from '../../../project/config/under-test.ts';
 import {
   printUnwritten,
@@ -44,13 +45,7 @@ import { withProgress, type Display } from '../../output/watch.ts';
 import { printLabDetails, printWarnings, replayCommand, traceCommand } from './failure.ts';
 import { decideLab, labChecks, labReport } from './lab-report.ts';
 
-export interface SeedRangeOptions {
-  readonly subject: LabSubject;
-  readonly spec: LabSpec;
-  readonly jobs: number;
-  readonly maxFailures: number;
-  /** The directory for failure files, or null to write none. */
-  readonly failures: string | null;
+export interface SeedRangeOptions extends LabRequest {
   /** The directory for the result file, or null to write none. */
   readonly results: string | null;
 }
@@ -61,7 +56,7 @@ export async function runSeedRange(
   options: SeedRangeOptions,
   reporters: Reporters,
 ): Promise<ExitCode> {
-  const { spec, subject, maxFailures, failures, results } = options;
+  const { spec, subject, maxFailures, results } = options;
   const count = labRunCount(spec);
   const jobs = workersFor(count, options.jobs);
   const display: Display<Progress> = {
@@ -70,7 +65,7 @@ export async function runSeedRange(
   };
   return withProgress(terminal, display, async (watch) => {
     const outcome = await runLabCampaign(
-      { spec, subject, jobs, maxFailures, failuresDirectory: failures },
+      { ...options, jobs },
       {
         ...watch,
         onFailure(report): void {

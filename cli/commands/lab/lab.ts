@@ -217,7 +217,7 @@ async function runLabCommand(
     throw usageError('--failures cannot be used with --trace, which writes no files.');
   }
   const subject = subjectUnderTest().without(flags.without);
-  const common = { subject, failures: results ?? flags.failures ?? 'failures' };
+  const common = { subject, failuresDirectory: results ?? flags.failures ?? 'failures' };
   if (flags.trace === true) return runTrace(terminal, { ...common, test: tests[0]!, seed: first });
   const reporters = new Reporters(terminal, flags.reporter);
   if (isOne) return runSingleSeed({ ...common, tests, seed: first }, reporters);

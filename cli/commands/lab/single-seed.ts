@@ -7,6 +7,7 @@ import {
   labTotalsOf,
   NO_LAB_RUNS,
   type LabOutcome,
+  type LabRequest,
 } from '../../../campaign/kinds/lab/lab.ts';
 import { labVerdict, tallyOf } from '../../../campaign/kinds/lab/runs.ts';
 import { decide } from '../../../campaign/verdict.ts';
@@ -18,7 +19,6 @@ import {
   type LabFailureReport,
 } from '../../../campaign/kinds/lab/failure.ts';
 import { requireSameRun, traceLab } from '../../../campaign/kinds/lab/trace.ts';
-import type { LabSubject } from '../../../project/lab/subject.ts';
 import { toSeed } from '../../../campaign/engine/seeds.ts';
 import type { LabTest } from '../../../lab/suite/lab-test.ts';
 import { formatLabHeading } from '../../../lab/report.ts';
@@ -48,12 +48,9 @@ const RESULT_COLUMNS = [
 /** The width of `  ... Passed --`. */
 const VERDICT_WIDTH = 15;
 
-export interface SingleSeedOptions {
-  readonly subject: LabSubject;
+export interface SingleSeedOptions extends Pick<LabRequest, 'subject' | 'failuresDirectory'> {
   readonly tests: readonly LabTest[];
   readonly seed: bigint;
-  /** The directory for failure files, or null to write none. */
-  readonly failures: string | null;
 }
 
 /** Returns the exit code. */
@@ -61,7 +58,7 @@ export async function runSingleSeed(
   options: SingleSeedOptions,
   reporters: Reporters,
 ): Promise<ExitCode> {
-  const { subject, tests, seed, failures } = options;
+  const { subject, tests, seed, failuresDirectory } = options;
   const terminal = wrapping(reporters.console);
   const spec = { tests: tests.map(({ name }) => name), firstSeed: seed, lastSeed: seed };
   const digest = createHash('sha256');
@@ -93,9 +90,9 @@ export async function runSingleSeed(
     printReport(terminal, run, elapsedMs);
     if (labVerdict(run) === 'limit') limits.push({ ...finding, message: run.limit!.message });
     if (labVerdict(run) !== 'failed') continue;
-    const report = reportLabFailure(subject, finding, failures);
+    const report = reportLabFailure(subject, finding, failuresDirectory);
     reports.push(report);
-    error = (await catchUserError(confirmLabFailure(subject, report, failures))) ?? null;
+    error = (await catchUserError(confirmLabFailure(subject, report, failuresDirectory))) ?? null;
     const kind = failureKind(run);
     const first = firstReported.get(kind);
     firstReported.set(kind, first ?? test.name);
