@@ -7,27 +7,16 @@ import { recordSeed, type Question } from '../../../campaign/kinds/ask/runs.ts';
 import { decide } from '../../../campaign/verdict.ts';
 import { PREDICATE_HELP, requirePlaces } from '../../../record/predicates/predicate.ts';
 import { sentenceOf } from '../../../record/format/events.ts';
-import type { Subject } from '../../../scenarios/resolve-subject.ts';
-import {
-  boundedSeedsOption,
-  jobsOption,
-  toSeedSet,
-  type PeerRange,
-  type SeedRange,
-} from '../../options/parse.ts';
+import { boundedSeedsOption, jobsOption } from '../../options/parse.ts';
 import { fillHelp } from '../../output/help.ts';
-import {
-  toRuleChoice,
-  endToEndOption,
-  withOption,
-  withoutOption,
-  type RuleFlags,
-} from '../../options/rules.ts';
+import { endToEndOption, withOption, withoutOption } from '../../options/rules.ts';
 import {
   campaignPeersOption,
   campaignScenarioOption,
   otherScenarioNote,
   resolvePopulation,
+  specOf,
+  type SpecFlags,
 } from '../../options/scenario.ts';
 import { seedTarget } from '../../../project/files/run-arguments.ts';
 import { commandLine } from '../../output/command-lines.ts';
@@ -51,10 +40,7 @@ Examples
   crash at n1, then restart at n1 within 50ms, then elected at n1
 ${PREDICATE_HELP}`);
 
-interface AskFlags extends RuleFlags {
-  readonly seeds: SeedRange;
-  readonly scenario: Subject;
-  readonly peers: PeerRange;
+interface AskFlags extends SpecFlags {
   readonly jobs: number;
 }
 
@@ -77,25 +63,19 @@ export const addAskCommand: AddCommand = (program, terminal, finish) => {
 };
 
 function ask(terminal: Terminal, query: string, flags: AskFlags): Promise<ExitCode> {
-  const { scenario, peers, jobs } = flags;
-  const seeds = toSeedSet(flags.seeds);
-  const population = {
-    scenario: scenario.name,
-    peersMin: peers.min,
-    peersMax: peers.max,
-    rules: toRuleChoice(flags),
-  };
-  const question = parseQuestion(query, population, seeds);
+  const { scenario, jobs } = flags;
+  const spec = specOf(flags);
+  const question = parseQuestion(query, spec, spec);
   // This comes before the runs, because those of another scenario may take much longer.
   const note = otherScenarioNote(scenario);
   printRows(terminal, [[LINE, note && `${scenario.name} is ${note}`, 'yellow']]);
   const describeRate = recentRate();
   const display: Display<Progress> = {
-    share: ({ done }) => done / Number(seedCount(seeds)),
+    share: ({ done }) => done / Number(seedCount(spec)),
     describe: (progress, ms) => describeRate(progress, 'seeds', ms),
   };
   return withProgress(terminal, display, async (watch) => {
-    const { error, ...tally } = await askRuns(question, seeds, jobs, watch);
+    const { error, ...tally } = await askRuns(question, spec, jobs, watch);
     watch.pause();
     if (error !== null) throw error;
     requirePlaces({ nowhere: () => tally.nowhere }, 'ask');
