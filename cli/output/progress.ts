@@ -31,6 +31,15 @@ export function createProgress<P>(options: ProgressOptions<P>): ProgressDisplay<
   return options.isTTY ? barDisplay(options) : lineDisplay(options);
 }
 
+/** Prints lines and no bar, for work of unknown length. Returns the function that takes each update. */
+export function progressLines<P>(
+  terminal: Terminal,
+  describe: (progress: P) => string,
+): (progress: P) => void {
+  const display = lineDisplay({ terminal, nowMs, describe });
+  return (progress) => display.update(progress);
+}
+
 function barDisplay<P>(options: ProgressOptions<P>): ProgressDisplay<P> {
   const startMs = options.nowMs();
   let bar: SingleBar | null = null;
@@ -61,7 +70,7 @@ function barDisplay<P>(options: ProgressOptions<P>): ProgressDisplay<P> {
   };
 }
 
-function lineDisplay<P>(options: ProgressOptions<P>): ProgressDisplay<P> {
+function lineDisplay<P>(options: Omit<ProgressOptions<P>, 'isTTY' | 'share'>): ProgressDisplay<P> {
   const startMs = options.nowMs();
   let lastMs = startMs - LINE_EVERY_MS + (options.quietMs ?? LINE_EVERY_MS);
   return {

@@ -12,8 +12,8 @@ import { conflictOf } from '../../../record/cause/conflict.ts';
 import type { Recording } from '../../../record/recording.ts';
 import type { Schedule } from '../../../sim/schedule/schedule.ts';
 import { fillHelp } from '../../output/help.ts';
-import { openRun, requireViolation } from '../../options/open-run.ts';
-import { parseInteger, usage } from '../../options/parse.ts';
+import { openRun, requirePosition, requireViolation } from '../../options/open-run.ts';
+import { parseInteger } from '../../options/parse.ts';
 import { withTarget, type TargetFlags } from '../../options/target.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import { invocation } from '../../output/format.ts';
@@ -106,14 +106,8 @@ export async function step(
 function goTo(session: Session, options: StepOptions): void {
   const { at, atCause = false, atViolation, notes = [] } = options;
   const { recording } = session;
-  const { length } = recording;
   if (at !== undefined) {
-    if (at > length)
-      throw usage(
-        '--at',
-        String(at),
-        `an event from #0 to #${length - 1}, or ${length} for the end`,
-      );
+    requirePosition('--at', at, recording);
     session.seek(at);
   }
   requireViolation({ recording, notes }, { atCause, atViolation });

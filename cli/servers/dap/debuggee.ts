@@ -12,7 +12,7 @@ import { describeSystemError } from '../../../lib/node/system-errors.ts';
 import { conflictOf } from '../../../record/cause/conflict.ts';
 import { QuietStepper } from '../../commands/step/io.ts';
 import { openNewestFailure } from '../../options/newest-failure.ts';
-import { NamedRun, openNamedRun } from '../../options/open-run.ts';
+import { NamedRun, openNamedRun, requirePosition } from '../../options/open-run.ts';
 import { usage } from '../../options/parse.ts';
 import { loadSetupOfRun } from '../../options/setup.ts';
 import type { Call, TracedLine } from '../../../project/source/trace.ts';
@@ -146,13 +146,7 @@ export async function launch(
     named.run ?? (await openNewestFailure({ err: (line) => void notes.push(line) }, args));
   const opened = await openNamedRun('launch', { ...named, run });
   const { recording } = opened;
-  if (typeof at === 'number' && at > recording.length) {
-    throw usage(
-      'at',
-      String(at),
-      `an event from #0 to #${recording.length - 1}, or ${recording.length} for the end`,
-    );
-  }
+  if (typeof at === 'number') requirePosition('at', at, recording);
   const session = new Session(recording.peer, recording.schedule, recording);
   if (at === 'violation') session.toViolation();
   else session.seek(at === 'cause' ? (conflictOf(recording)?.cause ?? 0) : at);
