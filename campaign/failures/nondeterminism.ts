@@ -1,22 +1,14 @@
 /** Finds where two runs of the same schedule diverge, and reports it. */
 import type { Peer } from '../../contract/peer.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import type { ReportNote } from '../../lib/notes.ts';
 import { noteOnChangedState } from '../../sim/clients/changed-states.ts';
 import { OutputLog, compareOutputLogs, type RunDivergence } from '../../record/divergence.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
+import type { Divergence } from '../engine/kind.ts';
 
 const HINT =
   'The run depends on more than its schedule: a clock, randomness, or state kept between runs.';
-
-/** What two more runs of a schedule have shown. */
-export interface Divergence {
-  /** Where they diverge; null if they agree. */
-  readonly parting: RunDivergence | null;
-  /** A likely reason. */
-  readonly note?: ReportNote | undefined;
-}
 
 /** Runs `schedule` twice more. */
 export function findDivergence(peer: Peer, schedule: Schedule): Divergence {
