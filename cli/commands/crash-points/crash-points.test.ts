@@ -57,7 +57,7 @@ describe('raft-sim crash-points', () => {
     expect(code).toBe(0);
   });
 
-  test('a stored result with a negative count of events merges', async () => {
+  test('a result of an earlier release merges with a negative count of events, and does not pass', async () => {
     const folder = temporaryFolder();
     await run('crash-points', 'calm:1', '--limit', '1', '--decisions', '20', '--results', folder);
     const path = join(
@@ -65,9 +65,13 @@ describe('raft-sim crash-points', () => {
       readdirSync(folder).find((name) => name.endsWith('.journal')),
     );
     const result = JSON.parse(readFileSync(path, 'utf8'));
-    writeFileSync(path, JSON.stringify({ ...result, done: { ...result.done, events: -2597 } }));
+    const engine = { ...result.engine, version: '0.15.0' };
+    writeFileSync(
+      path,
+      JSON.stringify({ ...result, engine, done: { ...result.done, events: -2597 } }),
+    );
     const { code, out } = await run('merge', folder);
-    expect([code, out]).toEqual([0, expect.stringMatching(/Runs +[0-9]+ with 0 events/)]);
+    expect([code, out]).toEqual([6, expect.stringMatching(/Runs +[0-9]+ with 0 events/)]);
   });
 
   test('rejects invalid arguments', async () => {
