@@ -60,11 +60,10 @@ function pausePointsOf(start: Debugger.Location): Debugger.Location[] {
 }
 
 function linesOf(scriptId: string): readonly string[] {
-  if (!texts.has(scriptId)) {
+  return texts.getOrInsertComputed(scriptId, () => {
     const answer = request(inspectorSession(), 'Debugger.getScriptSource', { scriptId });
-    texts.set(scriptId, (answer as Debugger.GetScriptSourceReturnType).scriptSource.split('\n'));
-  }
-  return texts.get(scriptId)!;
+    return (answer as Debugger.GetScriptSourceReturnType).scriptSource.split('\n');
+  });
 }
 
 export function isPackage(file: string): boolean {

@@ -41,12 +41,11 @@ function testedFiles(peer: Peer): readonly string[] {
   return (exported?.module ?? config)?.sources ?? unobserved(() => filesOf(completePeer(peer)));
 }
 
+/** A property asks after each of its runs, so each file is read once. */
 const texts = new Map<string, string | null>();
 
-/** A property asks after each of its runs, so each file is read once. */
 function unformatted(path: string): string | null {
-  if (!texts.has(path)) texts.set(path, readUnformatted(path));
-  return texts.get(path) ?? null;
+  return texts.getOrInsertComputed(path, readUnformatted);
 }
 
 /** Returns a file without the characters that a formatter changes, or null if it cannot be read. */
