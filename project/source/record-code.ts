@@ -5,51 +5,17 @@
  * fields, a state machine that is separate from the peer, and the functions `view` and `show`. If one event
  * merges several ticks, only the last is listed.
  */
-import type {
-  AnyInput,
-  Durable,
-  PeerConfig,
-  PeerMessage,
-  StepResult,
-} from '../../contract/index.ts';
 import type { ExecutedCode } from '../../lib/executed-code.ts';
 import { moduleProbes, type ProbeChannel } from '../../lib/probes.ts';
 import type { Recording } from '../../record/recording.ts';
 import { noteUntraced } from '../../record/untraced.ts';
 import type { CompletePeer } from '../../sim/peer/complete-peer.ts';
-import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { CodeRecorder } from './code-recorder.ts';
 import { modulesOf } from './peer-modules.ts';
-import { RepeatedRun, type WantedEvent } from './repeat-run.ts';
+import { RepeatedRun, type WantedEvent, type StepTracer } from './repeat-run.ts';
 import { codeInChild, type TraceRequest } from './trace-in-child.ts';
-
-class ProbedPeer extends DecoratedPeer<unknown, PeerMessage> {
-  readonly probes: ProbeChannel = { isConnected: false, listener: null, hasValues: true };
-  recorder: CodeRecorder | null = null;
-  /** A tick timer may fire many times in one event, and only the calls of the last tick are listed. */
-  ticks = 0;
-
-  override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<unknown> {
-    return this.record(config, (probed) => this.peer.init(probed, durable, incarnation));
-  }
-
-  override step(config: PeerConfig, state: unknown, input: AnyInput): StepResult<unknown> {
-    return this.record(config, (probed) => this.peer.step(probed, state, input));
-  }
-
-  private record<T>(config: PeerConfig, step: (config: PeerConfig) => T): T {
-    const { probes, recorder } = this;
-    recorder?.beginStep(config.id, --this.ticks <= 0);
-    probes.listener = moduleProbes.listener = recorder;
-    try {
-      return step({ ...config, probes });
-    } finally {
-      probes.listener = moduleProbes.listener = null;
-    }
-  }
-}
 
 /**
  * Records the first start and `events`, which must be in order. Returns the fingerprint of the run, or null
@@ -57,20 +23,31 @@ class ProbedPeer extends DecoratedPeer<unknown, PeerMessage> {
  */
 function repeatWith(
   recorder: CodeRecorder,
-  given: CompletePeer,
+  peer: CompletePeer,
   schedule: Schedule,
   events: readonly WantedEvent[],
 ): string | null {
-  const peer = new ProbedPeer(given);
-  const run = new RepeatedRun(peer, ({ take }) => take(), []);
-  peer.recorder = recorder;
+  const probes: ProbeChannel = { isConnected: false, listener: null, hasValues: true };
+  let listener: CodeRecorder | null = recorder;
+  // A tick timer may fire many times in one event, and only the calls of the last tick are listed.
+  let ticksLeft = 0;
+  const record: StepTracer = ({ node, take }) => {
+    listener?.beginStep(node, --ticksLeft <= 0);
+    probes.listener = moduleProbes.listener = listener;
+    try {
+      return take({ probes });
+    } finally {
+      probes.listener = moduleProbes.listener = null;
+    }
+  };
+  const run = new RepeatedRun(peer, record, []);
   // A recording freezes the states too, and a change of one may be its failure.
   const simulation = simulate({ peer: run, ...schedule, strict: true });
   recorder.endEvent();
   for (const { number, ticks, hash } of events) {
-    peer.recorder = null;
+    listener = null;
     simulation.runTo(number);
-    [peer.recorder, peer.ticks] = [recorder, ticks];
+    [listener, ticksLeft] = [recorder, ticks];
     recorder.beginEvent(number);
     simulation.runTo(number + 1);
     recorder.endEvent();

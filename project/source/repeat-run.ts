@@ -6,6 +6,7 @@ import type {
   PeerConfig,
   PeerMessage,
   StepResult,
+  PeerId,
 } from '../../contract/index.ts';
 import { keyOfChange, keyOfEffect, PLAIN_FIELDS, type Field } from '../../record/history/keys.ts';
 import type { RunEvent } from '../../record/recorder/run-event.ts';
@@ -17,6 +18,7 @@ import { unlessInconsistent } from './field-changes.ts';
 import type { TracedNote } from './traced-notes.ts';
 
 export interface Step {
+  readonly node: PeerId;
   /** This is undefined for a start. */
   readonly input: AnyInput | undefined;
   /** The state before the step. For a restart, it is the state that the server has lost. */
@@ -28,9 +30,7 @@ export interface Step {
 /** Takes a step. If it gets `notes`, the step is wanted, and it adds to them. */
 export type StepTracer = (step: Step, notes: TracedNote[] | null) => StepResult<unknown>;
 
-export interface WantedEvent extends Pick<RunEvent, 'node' | 'ticks' | 'hash'> {
-  readonly number: number;
-}
+export type WantedEvent = Pick<RunEvent, 'number' | 'node' | 'ticks' | 'hash'>;
 
 export class RepeatedRun extends DecoratedPeer<unknown, PeerMessage> {
   private readonly tracer: StepTracer;
@@ -75,22 +75,28 @@ export class RepeatedRun extends DecoratedPeer<unknown, PeerMessage> {
   override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<unknown> {
     const take: Step['take'] = (more) =>
       this.peer.init({ ...config, ...more }, durable, incarnation);
-    return this.trace(config, { input: undefined, state: this.lastStates.get(config.id), take });
+    return this.trace({
+      node: config.id,
+      input: undefined,
+      state: this.lastStates.get(config.id),
+      take,
+    });
   }
 
   override step(config: PeerConfig, state: unknown, input: AnyInput): StepResult<unknown> {
     const take: Step['take'] = (more) => this.peer.step({ ...config, ...more }, state, input);
-    return this.trace(config, { input, state, take });
+    return this.trace({ node: config.id, input, state, take });
   }
 
-  private trace({ id }: PeerConfig, step: Step): StepResult<unknown> {
+  private trace(step: Step): StepResult<unknown> {
+    const { node } = step;
     const { wanted, fields, peer } = this;
     // A tick timer may fire many times in one event, and only the last tick does anything.
-    const isWanted = id === wanted?.node && --wanted.ticks <= 0;
+    const isWanted = node === wanted?.node && --wanted.ticks <= 0;
     const notes = isWanted ? wanted.notes : this.starts ? [] : null;
     const result = this.tracer(step, notes);
-    this.starts?.push(...notes!.map((note) => ({ ...note, node: id })));
-    this.lastStates.set(id, result.state);
+    this.starts?.push(...notes!.map((note) => ({ ...note, node })));
+    this.lastStates.set(node, result.state);
     if (fields === null) return result;
     const keys = unlessInconsistent(() => {
       const view = peer.view(result.state);

@@ -1,63 +1,37 @@
 /** Repeats the run of a hosted class under a {@link ClassTracer}. */
-import type {
-  AnyInput,
-  Durable,
-  PeerConfig,
-  PeerMessage,
-  SourceLocation,
-  StepResult,
-} from '../../contract/index.ts';
+import type { SourceLocation, StepResult } from '../../contract/index.ts';
 import { countBelow } from '../../lib/arrays.ts';
 import type { ProbeChannel } from '../../lib/probes.ts';
 import type { Field } from '../../record/history/keys.ts';
 import type { Recording } from '../../record/recording.ts';
 import { divergedAt, noteUntraced } from '../../record/untraced.ts';
 import { hasFailedStart } from '../../record/cause/failed-start.ts';
-import { DecoratedPeer } from '../../sim/peer/decorated-peer.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { ClassTracer, kindOfInput } from './class-tracer.ts';
 import type { SourceText } from './source-text.ts';
 import { needsLaterInputs, notesInError, type TracedNote } from './traced-notes.ts';
+import { RepeatedRun, type Step, type StepTracer } from './repeat-run.ts';
 
 /** The callers of a task are known if it began at most this many events of its server earlier. */
 const FOLLOWED_EVENTS = 40;
 
-class TracedClass extends DecoratedPeer<unknown, PeerMessage> {
-  readonly probes: ProbeChannel = { isConnected: false, listener: null };
-  /** The tracer of the current event, and whether the event's own actions are wanted. */
-  tracer: ClassTracer | null = null;
-  compares = false;
-  readonly notes: TracedNote[] = [];
-
-  override init(config: PeerConfig, durable: Durable, incarnation?: number): StepResult<unknown> {
-    return this.trace(config, (probed) => this.peer.init(probed, durable, incarnation));
-  }
-
-  override step(config: PeerConfig, state: unknown, input: AnyInput): StepResult<unknown> {
-    return this.trace(config, (probed) => this.peer.step(probed, state, input), input);
-  }
-
-  private trace(
-    config: PeerConfig,
-    step: (config: PeerConfig) => StepResult<unknown>,
-    input?: AnyInput,
-  ): StepResult<unknown> {
-    const { tracer, probes, compares } = this;
-    probes.listener = tracer;
-    tracer?.beginStep(compares, kindOfInput(this, input));
-    try {
-      const result = step({ ...config, probes });
-      if (tracer !== null && compares)
-        for (const note of tracer.endStep(result.effects))
-          this.notes.push({ ...note, node: config.id });
-      return result;
-    } catch (error) {
-      if (tracer !== null && compares)
-        this.notes.push(...notesInError(error), ...tracer.endFailedStep());
-      throw error;
-    } finally {
-      probes.listener = null;
-    }
+/** Takes a step of a class while `tracer` listens. If it gets `notes`, it adds those of the step. */
+function followStep(
+  tracer: ClassTracer,
+  { node, take }: Step,
+  probes: ProbeChannel,
+  notes: TracedNote[] | undefined,
+): StepResult<unknown> {
+  probes.listener = tracer;
+  try {
+    const result = take({ probes });
+    if (notes) for (const note of tracer.endStep(result.effects)) notes.push({ ...note, node });
+    return result;
+  } catch (error) {
+    notes?.push(...notesInError(error), ...tracer.endFailedStep());
+    throw error;
+  } finally {
+    probes.listener = null;
   }
 }
 
@@ -69,12 +43,18 @@ function repeat(
   notes: ReadonlyMap<number, TracedNote[]>,
   isDone = (): boolean => false,
 ): number | undefined {
-  const peer = new TracedClass(recording.peer);
-  if (notes.has(-1)) [peer.tracer, peer.compares] = [tracer, true];
+  const probes: ProbeChannel = { isConnected: false, listener: null };
+  // The event that is under way, if it is followed.
+  let current = notes.has(-1) ? -1 : undefined;
+  const follow: StepTracer = (step) => {
+    if (current === undefined) return step.take({ probes });
+    tracer.beginStep(notes.has(current), kindOfInput(recording.peer, step.input));
+    return followStep(tracer, step, probes, notes.get(current));
+  };
+  const peer = new RepeatedRun(recording.peer, follow, null);
   const simulation = simulate({ peer, ...recording.schedule, strict: false });
-  peer.tracer = null;
-  notes.get(-1)?.push(...peer.notes.splice(0));
-  const { isConnected, failure = "the class's engine takes no probes" } = peer.probes;
+  current = undefined;
+  const { isConnected, failure = "the class's engine takes no probes" } = probes;
   noteUntraced(recording, isConnected ? tracer.gap : failure);
   if (!isConnected) return undefined;
   const differsAfter = (number: number): boolean => {
@@ -86,10 +66,9 @@ function repeat(
     if (number < 0 || number >= recording.length) continue;
     simulation.runTo(number);
     if (differsAfter(number - 1)) return number - 1;
-    [peer.tracer, peer.compares] = [tracer, notes.has(number)];
+    current = number;
     simulation.runTo(number + 1);
-    peer.tracer = null;
-    for (const note of peer.notes.splice(0)) notes.get(number)!.push(note);
+    current = undefined;
     if (differsAfter(number)) return number;
     if (isDone()) break;
   }
