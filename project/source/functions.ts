@@ -22,33 +22,25 @@ export interface Node {
   readonly id?: Node | null;
   readonly key?: Node;
   readonly left?: Node;
-  readonly right?: Node;
-  readonly operator?: string;
-  readonly object?: Node;
   readonly property?: Node;
-  readonly callee?: Node;
-  readonly arguments?: readonly Node[];
-  readonly async?: boolean;
-  readonly params?: readonly Node[];
   readonly body?: Node;
 }
 
-const FUNCTIONS = new Set([
-  'FunctionDeclaration',
-  'FunctionExpression',
-  'ArrowFunctionExpression',
-  'ObjectMethod',
-  'ClassMethod',
-  'ClassPrivateMethod',
-]);
+export const FUNCTION =
+  /^(?:Function(?:Declaration|Expression)|ArrowFunctionExpression)$|^(?!TS).*Method$/;
 /** These give their name to a function that is their value. */
-const BINDINGS = new Set([
-  'VariableDeclarator',
-  'AssignmentExpression',
-  'ObjectProperty',
-  'ClassProperty',
-  'ClassPrivateProperty',
-]);
+export const BINDING = /^(?:VariableDeclarator|AssignmentExpression)$|Property$/;
+
+/** Throws SyntaxError if `text` is not JavaScript or TypeScript. */
+export function parseSource(text: string): ReturnType<typeof Parser.parse> {
+  // Only reports need a parser of TypeScript, so it is loaded on demand.
+  return (loadOnDemand('@babel/parser') as typeof Parser).parse(text, {
+    sourceType: 'unambiguous',
+    errorRecovery: true,
+    attachComment: false,
+    plugins: ['typescript', 'decorators', 'decoratorAutoAccessors'],
+  });
+}
 
 /**
  * Returns the functions of `text`, each before those that it contains. Whatever is inside a method counts
@@ -56,12 +48,10 @@ const BINDINGS = new Set([
  */
 export function functionsIn(file: string, text: string): NamedFunction[] | null {
   if (!/\.[cm]?[jt]sx?$/.test(file)) return null;
-  // Only reports need a parser of TypeScript, so it is loaded on demand.
-  const { parse } = loadOnDemand('@babel/parser') as typeof Parser;
   const found: NamedFunction[] = [];
   const visit = (node: Node, holder: Node): void => {
-    const named = BINDINGS.has(holder.type) ? holder : node;
-    const name = FUNCTIONS.has(node.type) ? nameOf(named) : undefined;
+    const named = BINDING.test(holder.type) ? holder : node;
+    const name = FUNCTION.test(node.type) ? nameOf(named) : undefined;
     const isMethod = named.type.startsWith('Class');
     if (name !== undefined)
       found.push({ name, first: named.loc.start.line, last: node.loc.end.line });
@@ -69,14 +59,7 @@ export function functionsIn(file: string, text: string): NamedFunction[] | null 
     for (const child of childrenOf(node)) visit(child, node);
   };
   try {
-    const plugins: Parser.ParserPlugin[] = ['typescript', 'decorators'];
-    const options = {
-      sourceType: 'unambiguous',
-      errorRecovery: true,
-      attachComment: false,
-      plugins,
-    } as const;
-    const program = parse(text, options).program as unknown as Node;
+    const program = parseSource(text).program as unknown as Node;
     visit(program, program);
     return found;
   } catch {

@@ -4,7 +4,7 @@
  */
 import type { Debugger, Profiler } from 'node:inspector';
 import { countBelow } from '../../lib/arrays.ts';
-import { inspectorSession, request, scripts } from './own-inspector.ts';
+import { breakLocationsFrom, inspectorSession, request, scripts } from './own-inspector.ts';
 import { IN_REALM } from './scripts.ts';
 
 /** The files of our substitutes for Node's modules. */
@@ -43,9 +43,7 @@ export function pausePointsIn(body: () => void): Debugger.Location[] {
 
 /** The first location in each line of a function, and each location at which it returns. */
 function pausePointsOf(start: Debugger.Location): Debugger.Location[] {
-  const params = { start, restrictToFunction: true };
-  const answer = request(inspectorSession(), 'Debugger.getPossibleBreakpoints', params);
-  return (answer as Debugger.GetPossibleBreakpointsReturnType).locations
+  return breakLocationsFrom(start)
     .filter(
       ({ type, lineNumber }, at, all) =>
         type === 'return' ||

@@ -1,7 +1,5 @@
 /** Relates a position in one of the user's files to its function and its statement. */
-import type * as Parser from '@babel/parser';
-import { loadOnDemand } from '../../lib/node/on-demand.ts';
-import { nameOf, type Node as NamedNode } from './functions.ts';
+import { BINDING, FUNCTION, nameOf, parseSource, type Node as NamedNode } from './functions.ts';
 
 interface Node extends NamedNode {
   readonly start: number;
@@ -34,9 +32,6 @@ export interface Position extends Unit {
   readonly isKeyword: boolean;
 }
 
-const FUNCTION =
-  /^(?:Function(?:Declaration|Expression)|ArrowFunctionExpression)$|^(?!TS).*Method$/;
-const BINDING = /^(?:VariableDeclarator|AssignmentExpression)$|Property$/;
 const STATEMENT = /Statement$|^(?:VariableDeclaration|SwitchCase)$/;
 const WITHOUT_CODE = /^(?:BlockStatement|CatchClause|ClassBody)$/;
 const OPTIONAL = /^(?:Conditional\w+\.(?:consequent|alternate)|Logical\w+\.right|Arrow\w+\.body)$/;
@@ -55,15 +50,7 @@ export class Outline {
   constructor(lines: readonly string[]) {
     this.text = lines.join('\n');
     this.units = Array.from({ length: this.text.length });
-    const { program, comments } = (loadOnDemand('@babel/parser') as typeof Parser).parse(
-      this.text,
-      {
-        sourceType: 'unambiguous',
-        errorRecovery: true,
-        attachComment: false,
-        plugins: ['typescript', 'decorators', 'decoratorAutoAccessors'],
-      },
-    );
+    const { program, comments } = parseSource(this.text);
     this.visitChildren(program as unknown as Node, undefined);
     for (const { start, end } of comments ?? []) this.units.fill(undefined, start, end);
     let start = 0;
@@ -100,7 +87,7 @@ export class Outline {
     if (owner && (STATEMENT.test(type) || WITHOUT_CODE.test(type) || OPTIONAL.test(role))) {
       // The word `else` belongs to its branch.
       const from = role === 'IfStatement.alternate' ? holder.consequent!.end : start;
-      this.assign({ owner, lines: WITHOUT_CODE.test(type) ? null : [] }, from, end);
+      this.units.fill({ owner, lines: WITHOUT_CODE.test(type) ? null : [] }, from, end);
     }
     // The brace that closes a `switch` is no code.
     if (type === 'SwitchStatement') this.units[end - 1] = undefined;
@@ -112,10 +99,6 @@ export class Outline {
     }
     if (type === 'Identifier' && !this.targets.has(start)) this.targets.set(start, node.name!);
     this.visitChildren(node, FUNCTION.test(type) ? this.addFunction(node, holder, owner) : owner);
-  }
-
-  private assign(unit: Unit, start: number, end: number): void {
-    this.units.fill(unit, start, end);
   }
 
   private addFunction(node: Node, holder: Node, around?: OutlinedFunction): OutlinedFunction {
@@ -133,7 +116,7 @@ export class Outline {
     for (const line of owner.head) this.executable.add(line);
     // The first character stays with the expression that creates the function.
     this.units[node.start] ??= { owner, lines: null };
-    this.assign({ owner, lines: null }, node.start + 1, node.end);
+    this.units.fill({ owner, lines: null }, node.start + 1, node.end);
     return owner;
   }
 }
