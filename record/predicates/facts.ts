@@ -4,6 +4,7 @@
 import type { PeerId, PeerMessage, Us } from '../../contract/peer.ts';
 import type { ChangeCode } from '../changes.ts';
 import type { Path } from '../paths.ts';
+import { KIND_OF_EVENT, type EventName } from '../recorder/run-event.ts';
 
 /** What a predicate may ask about an event. */
 export interface PredicateFacts {
@@ -57,24 +58,7 @@ export interface Predicate {
 }
 
 /** The kinds of event (see `EventName`). */
-export const EVENT_KINDS = [
-  'deliver',
-  'timer',
-  'persisted',
-  'refused',
-  'applied',
-  'snapshot',
-  'propose',
-  'ask',
-  'client',
-  'crash',
-  'restart',
-  'disconnect',
-  'sendFailed',
-  'fault',
-  'heal',
-  'note',
-] as const;
+export const EVENT_KINDS = Object.keys(KIND_OF_EVENT) as readonly EventName[];
 
 /** The outcome keywords, and the changes that each matches. */
 export const OUTCOMES: ReadonlyMap<string, readonly ChangeCode[]> = new Map([

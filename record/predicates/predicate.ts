@@ -20,9 +20,8 @@ import {
 } from './facts.ts';
 import {
   syntaxError,
-  misspelt,
-  describeToken,
   tokenise,
+  unexpectedToken,
   type PredicateSource,
   type Token,
 } from './tokens.ts';
@@ -88,7 +87,7 @@ class PredicateParser {
   }
 
   private unexpected(expected: string): Error {
-    return syntaxError(this.source, this.token.column, describeToken(this.token), expected);
+    return unexpectedToken(this.source, this.token, expected);
   }
 
   private take(): Token {
@@ -153,7 +152,7 @@ class PredicateParser {
     if (vocabulary.messageKinds.includes(word)) return (facts) => facts.message?.kind === word;
     const codes = OUTCOMES.get(word);
     if (codes) return (facts) => codes.some((code) => facts.leadsTo?.(code));
-    throw misspelt(this.source, token, A_TEST, [...this.words(), ...OUTCOMES.keys()]);
+    throw unexpectedToken(this.source, token, A_TEST, [...this.words(), ...OUTCOMES.keys()]);
   }
 
   private words(): string[] {

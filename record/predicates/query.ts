@@ -10,7 +10,7 @@ import type { Us } from '../../contract/peer.ts';
 import { countBelow } from '../../lib/arrays.ts';
 import type { Predicate, Vocabulary } from './facts.ts';
 import { parsePredicate } from './predicate.ts';
-import { syntaxError, describeToken, tokenise, type PredicateSource } from './tokens.ts';
+import { tokenise, unexpectedToken, type PredicateSource } from './tokens.ts';
 import { parseTime } from './values.ts';
 
 export interface Clause {
@@ -61,7 +61,7 @@ function clauseOf(source: PredicateSource, vocabulary: Vocabulary, isFirst: bool
     tokens.findIndex(({ kind, text }) => kind === 'word' && text === word);
   const takes = (word: string): boolean => placeOf(word) === 0 && tokens.shift() !== undefined;
   const unexpected = (at: number, expected: string): Error =>
-    syntaxError(source, tokens[at]!.column, describeToken(tokens[at]!), expected);
+    unexpectedToken(source, tokens[at]!, expected);
   if (!isFirst && !takes('then')) throw unexpected(0, "'then'");
   if (placeOf('then') >= 0)
     throw unexpected(placeOf('then'), "a predicate and a comma before 'then'");

@@ -14,8 +14,8 @@ export interface Token {
 /** Matches the names of a path, each after its dot, such as `.#next.node-2` or `."a b"`. */
 export const PATH = String.raw`(?:\.(?:#?[\p{L}\w$:/@-]+|"[^"]*"))*`;
 
-const SPACE = /[ \t\n]+/y;
-const TOKENS: readonly (readonly [kind: TokenKind, pattern: RegExp])[] = [
+const TOKENS: readonly (readonly [kind: TokenKind | 'space', pattern: RegExp])[] = [
+  ['space', /[ \t\n]+/y],
   ['symbol', /&&|\|\||==|!=|<=|>=|[<>!()#]/y],
   ['number', /(?:-?[0-9]+n?|[0-9]+(?:\.[0-9]+)?(?:us|ms|s)?)(?![\w.])/y],
   ['word', new RegExp(`[A-Za-z_]\\w*${PATH}`, 'yu')],
@@ -44,12 +44,11 @@ export function tokenise(source: PredicateSource): Token[] {
     const found = `${text.length} characters`;
     throw syntaxError(source, MAX_LENGTH + 1, found, `at most ${MAX_LENGTH}`);
   }
-  for (let at = skip(text, 0); at < text.length; at = skip(text, at)) {
-    const token = tokenAt(text, at);
-    if (token === null)
-      throw syntaxError(source, at + 1, quoted(rest(text, at)), WANTED, hint(text, at));
-    at += token.length;
-    tokens.push(token.token);
+  for (let at = 0; at < text.length;) {
+    const [kind, found] = matchAt(source, at);
+    if (kind !== 'space')
+      tokens.push({ kind, text: kind === 'text' ? found.slice(1, -1) : found, column: at + 1 });
+    at += found.length;
   }
   tokens.push({ kind: 'end', text: '', column: text.length + 1 });
   return tokens;
@@ -57,23 +56,14 @@ export function tokenise(source: PredicateSource): Token[] {
 
 const WANTED = 'a word, a number or one of && || ! ( ) == != < <= > >= #';
 
-function skip(text: string, at: number): number {
-  SPACE.lastIndex = at;
-  return SPACE.test(text) ? SPACE.lastIndex : at;
-}
-
-function tokenAt(
-  text: string,
-  at: number,
-): { readonly token: Token; readonly length: number } | null {
+function matchAt(source: PredicateSource, at: number): [kind: TokenKind | 'space', found: string] {
+  const { text } = source;
   for (const [kind, pattern] of TOKENS) {
     pattern.lastIndex = at;
     const found = pattern.exec(text)?.[0];
-    if (found === undefined) continue;
-    const inner = kind === 'text' ? found.slice(1, -1) : found;
-    return { token: { kind, text: inner, column: at + 1 }, length: found.length };
+    if (found !== undefined) return [kind, found];
   }
-  return null;
+  throw syntaxError(source, at + 1, quoted(rest(text, at)), WANTED, hint(text, at));
 }
 
 /** Returns the text from `at` up to the next space. */
@@ -86,11 +76,6 @@ function hint(text: string, at: number): string {
   if (text[at] === '&') return "'And' is written '&&'.";
   if (text[at] === '|') return "'Or' is written '||'.";
   return text[at] === '"' || text[at] === "'" ? 'The quotation mark is not closed.' : '';
-}
-
-/** Describes a token for an error message. */
-export function describeToken(token: Token): string {
-  return token.kind === 'end' ? 'the end' : quoted(token.text);
 }
 
 function quoted(text: string): string {
@@ -109,13 +94,13 @@ export function syntaxError(
   return new RaftSimError('E_USAGE', { source: name, path, found, expected, hint: advice });
 }
 
-/** Like {@link syntaxError}, with a suggestion from `words`. */
-export function misspelt(
+/** The error for a token. It suggests one of `words` if the token may be a misspelling. */
+export function unexpectedToken(
   source: PredicateSource,
-  token: Token,
+  { kind, text, column }: Token,
   expected: string,
-  words: readonly string[],
+  words: readonly string[] = [],
 ): RaftSimError {
-  const advice = token.kind === 'end' ? '' : didYouMean(token.text, words);
-  return syntaxError(source, token.column, describeToken(token), expected, advice);
+  if (kind === 'end') return syntaxError(source, column, 'the end', expected);
+  return syntaxError(source, column, quoted(text), expected, didYouMean(text, words));
 }

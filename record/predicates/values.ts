@@ -2,13 +2,7 @@
 import { NONE, ROLES, type PeerId } from '../../contract/peer.ts';
 import { lacks, placeOf, valueAt, type PlaceType } from '../paths.ts';
 import type { PredicateFacts } from './facts.ts';
-import {
-  syntaxError,
-  misspelt,
-  describeToken,
-  type PredicateSource,
-  type Token,
-} from './tokens.ts';
+import { unexpectedToken, type PredicateSource, type Token } from './tokens.ts';
 
 type ValueType = Exclude<PlaceType, 'whole'>;
 
@@ -56,7 +50,7 @@ export function parseOperand(from: ValueToken, other?: Operand): Operand {
     case 'word':
       return parseWord(from, other);
     default:
-      throw syntaxError(source, token.column, describeToken(token), WANTED[other?.type ?? 'open']);
+      throw unexpectedToken(source, token, WANTED[other?.type ?? 'open']);
   }
 }
 
@@ -68,7 +62,7 @@ function constant(type: ValueType, value: unknown): Operand {
 export function parseTime(source: PredicateSource, token: Token): number {
   const [type, value = 0] = token.kind === 'number' ? parseNumberToken(source, token) : [];
   if (type === 'time') return value;
-  throw syntaxError(source, token.column, describeToken(token), WANTED.time);
+  throw unexpectedToken(source, token, WANTED.time);
 }
 
 /** Shifts digits rather than multiplying, so that `1.1s` is exactly 1,100,000 us. */
@@ -80,7 +74,7 @@ function parseNumberToken(source: PredicateSource, token: Token): [type: ValueTy
   const value = Number(whole + fraction.padEnd(places, '0'));
   if (fraction.length > places || !Number.isSafeInteger(value)) {
     const expected = unit === undefined ? 'a whole number' : 'a time in whole microseconds';
-    throw syntaxError(source, token.column, describeToken(token), expected);
+    throw unexpectedToken(source, token, expected);
   }
   return [unit === undefined ? 'number' : 'time', value];
 }
@@ -89,7 +83,7 @@ function parseWord({ source, token, peers }: ValueToken, other: Operand | undefi
   const [first = '', ...path] = token.text.split('.');
   const id = /^n([0-9]{1,2})$/.exec(first)?.[1];
   if (id !== undefined && (Number(id) < 1 || Number(id) > peers)) {
-    throw syntaxError(source, token.column, describeToken(token), `a server, n1 to n${peers}`);
+    throw unexpectedToken(source, token, `a server, n1 to n${peers}`);
   }
   if (path.length === 0) {
     if (id !== undefined && other !== undefined) return constant('peer', Number(id));
@@ -97,7 +91,9 @@ function parseWord({ source, token, peers }: ValueToken, other: Operand | undefi
   }
   if (id !== undefined) return parseServerField(source, token, Number(id), path);
   if (first !== 'message') {
-    throw misspelt(source, token, 'a server before the dot, such as n1, or message', ['message']);
+    throw unexpectedToken(source, token, 'a server before the dot, such as n1, or message', [
+      'message',
+    ]);
   }
   return {
     type: 'open',
@@ -119,7 +115,7 @@ function bareWord(source: PredicateSource, token: Token, other: Operand | undefi
     if (text === 'null') return constant('open', null);
   }
   const words = other?.type === 'role' ? ROLES : [...ROLES, 'none', 'null', 'true', 'false'];
-  throw misspelt(source, token, WANTED[other?.type ?? 'open'], words);
+  throw unexpectedToken(source, token, WANTED[other?.type ?? 'open'], words);
 }
 
 /** The term of the message received, or else of the event's server. */
@@ -142,15 +138,10 @@ function parseServerField(
       words.length === 0
         ? `${head}, which has no parts`
         : `${head}. and one of ${place.names.join(', ')}`;
-    throw misspelt(source, token, expected, words);
+    throw unexpectedToken(source, token, expected, words);
   }
   if (place.type === 'whole') {
-    throw syntaxError(
-      source,
-      token.column,
-      describeToken(token),
-      'one of its parts, a single value',
-    );
+    throw unexpectedToken(source, token, 'one of its parts, a single value');
   }
   const read = (facts: PredicateFacts): unknown =>
     facts.comparedAt === undefined ? facts.valueAt(peer, path) : facts.comparedAt(peer, path);

@@ -16,7 +16,7 @@ import { withMembers } from '../../../../lib/with-members.ts';
 import type { Violation } from '../../../../sim/check/violation.ts';
 import { Tally, type FaultName } from '../../../../sim/coverage/tally.ts';
 import { commandOf } from '../../../../sim/node/clients.ts';
-import { ANY_INCARNATION, EventKind, SimEvent } from '../../../../sim/node/events.ts';
+import { ANY_INCARNATION, SimEvent } from '../../../../sim/node/events.ts';
 import { completePeer } from '../../../../sim/peer/complete-peer.ts';
 import type { RunResult } from '../../../../sim/run.ts';
 import type { Fault, Link } from '../../../../sim/schedule/fault.ts';
@@ -27,7 +27,7 @@ import { describeFault } from '../../../format/notes.ts';
 import {
   RunEvent,
   RunMessage,
-  type EventName,
+  KIND_OF_EVENT,
   type Touch,
   type Aside,
 } from '../../../recorder/run-event.ts';
@@ -43,25 +43,6 @@ const MAX_COUNT = 10_000_000;
 
 /** Stands for an entry that an effect counts but that no stored state contains. */
 const UNKNOWN_ENTRY: LogEntry = { term: 0, command: 'not in the trace' };
-
-const KINDS: Readonly<Record<EventName, EventKind>> = {
-  deliver: EventKind.Deliver,
-  timer: EventKind.Timer,
-  persisted: EventKind.Persisted,
-  refused: EventKind.WriteFailed,
-  applied: EventKind.Applied,
-  snapshot: EventKind.Compact,
-  propose: EventKind.Client,
-  ask: EventKind.Client,
-  client: EventKind.Client,
-  crash: EventKind.Fault,
-  restart: EventKind.Fault,
-  fault: EventKind.Fault,
-  disconnect: EventKind.Disconnect,
-  sendFailed: EventKind.SendFailed,
-  heal: EventKind.Heal,
-  note: EventKind.Intervention,
-};
 
 /**
  * `peer` only classifies timers and is never run. Events before `trace.header.from` are empty
@@ -164,7 +145,15 @@ function identityOf(
 ): Identity {
   const { number, name, node, timeUs, what, hash } = event;
   const ordinal = Number(/^w?(\d+)$/.exec(what)?.[1] ?? 0);
-  const happened = new SimEvent(KINDS[name], timeUs, node, ANY_INCARNATION, ordinal, null, null);
+  const happened = new SimEvent(
+    KIND_OF_EVENT[name],
+    timeUs,
+    node,
+    ANY_INCARNATION,
+    ordinal,
+    null,
+    null,
+  );
   const rolling = { first: parseInt(hash.slice(0, 8), 16), second: parseInt(hash.slice(8), 16) };
   return { number, name, node, happened, about: what, rolling };
 }
