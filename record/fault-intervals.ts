@@ -2,6 +2,7 @@
 import type { PeerId } from '../contract/peer.ts';
 import type { Fault } from '../sim/schedule/fault.ts';
 import type { Recording } from './recording.ts';
+import { serverIds } from '../sim/schedule/bootstrap.ts';
 
 /** The interval of a fault, or of a server's downtime. */
 export interface Stretch {
@@ -41,19 +42,28 @@ export function faultsOf({ events, length }: Recording): Stretch[] {
 
 /** Returns the intervals in which servers were down. */
 export function downtimesOf(recording: Recording): Stretch[] {
-  const stretches: Stretch[] = [];
-  for (let node = 1; node <= recording.size; node++) {
-    let since = recording.touchAt(node, 0).up ? -1 : 0;
+  const stretches = serverIds(recording.size).flatMap((node) => {
     const { numbers, states } = recording.touchesOf(node);
-    states.forEach(({ up }, i) => {
-      if (!up && since < 0) since = numbers[i]!;
-      if (!up || since < 0) return;
-      stretches.push({ from: since, to: numbers[i]!, node, fault: null });
-      since = -1;
-    });
-    if (since >= 0) {
-      stretches.push({ from: since, to: recording.length, node, fault: null });
-    }
-  }
+    const points = states.map(
+      ({ up }, i) => [Math.max(0, numbers[i]!), up ? null : 'down'] as const,
+    );
+    return spansOf(points, recording.length).map(({ from, to }) => ({
+      from,
+      to,
+      node,
+      fault: null,
+    }));
+  });
   return stretches.sort((a, b) => a.from - b.from || a.node - b.node);
+}
+
+/** Returns the intervals in which a value stays the same, unless it is null. The last one lasts until `end`. */
+export function spansOf<T>(
+  points: readonly (readonly [at: number, value: T | null])[],
+  end: number,
+): { readonly from: number; readonly to: number; readonly value: T }[] {
+  const changes = points.filter(([, value], i) => value !== points[i - 1]?.[1]);
+  return changes.flatMap(([from, value], i) =>
+    value === null ? [] : { from, to: changes[i + 1]?.[0] ?? end, value },
+  );
 }

@@ -22,6 +22,8 @@ import {
   type ExportTime,
 } from './format/options.ts';
 import { tokenOf } from '../../sim/random/seed-token.ts';
+import { serverIds } from '../../sim/schedule/bootstrap.ts';
+import { spansOf } from '../fault-intervals.ts';
 
 export const perfetto: ExportFormat = {
   name: 'perfetto',
@@ -39,7 +41,7 @@ export function printPerfetto(recording: AnyRecording, options: ExportOptions = 
   const unwatched = describeDisabled(result.unwatched);
   const entries: Entry[] = [
     ...eventEntries(recording, window, timeline),
-    ...roleEntries(recording, window, timeline),
+    ...serverIds(size).flatMap((id) => roleEntries(recording, window, timeline, id)),
     ...networkEntries(recording, window, timeline),
     ...violationEntries(recording, window, timeline),
   ];
@@ -85,10 +87,9 @@ function lane(pid: number, tid: number, name: string, order: number): Entry[] {
 }
 
 function names(title: string, size: number): Entry[] {
-  const ids = Array.from({ length: size }, (_, i) => i + 1);
   return [
     process(CLUSTER, title),
-    ...ids.flatMap((id) => [
+    ...serverIds(size).flatMap((id) => [
       ...lane(CLUSTER, id, `n${id}`, 2 * id),
       ...lane(CLUSTER, ROLES + id, `n${id} role`, 2 * id + 1),
     ]),
@@ -170,46 +171,27 @@ export const MAX_TEXT = 500;
 /** An entry of `traceEvents`; `ts` and `dur` are nanoseconds here and microseconds in the file. */
 export type Entry = Readonly<Record<string, unknown>> & { readonly ts?: number };
 
-/**
- * Returns a slice for each interval in which a server keeps its role and term, and its counters.
- */
-function roleEntries(recording: AnyRecording, window: ExportWindow, timeline: Timeline): Entry[] {
-  const { size, events } = recording;
-  const entries: Entry[] = [];
-  if (window.from === window.end) return entries;
-  for (let id = 1; id <= size; id++) {
-    let since = timeline.at(window.from);
-    let view = recording.viewAt(id, window.from);
-    let name = roleOf(view);
-    const finish = (ts: number): void => {
-      entries.push({
-        ph: 'X',
-        name,
-        cat: 'role',
-        pid: CLUSTER,
-        tid: ROLES + id,
-        ts: since,
-        dur: ts - since,
-      });
-    };
-    entries.push(...counters(id, null, view, since));
-    for (const number of recording.historyOf(id)) {
-      if (number < window.from || number >= window.end) continue;
-      const touch = events[number]!.touches.find(({ node }) => node === id);
-      if (touch === undefined) continue;
-      const after = touch.up ? touch.view : null;
-      const ts = timeline.at(number);
-      entries.push(...counters(id, view, after, ts));
-      view = after;
-      const now = roleOf(after);
-      if (now === name) continue;
-      if (ts > since) finish(ts);
-      since = ts;
-      name = now;
-    }
-    finish(timeline.end);
-  }
-  return entries;
+/** Returns the counters of a server, and a slice for each interval in which it keeps its role and term. */
+function roleEntries(
+  recording: AnyRecording,
+  { from, end }: ExportWindow,
+  timeline: Timeline,
+  id: number,
+): Entry[] {
+  if (from === end) return [];
+  const own = recording.historyOf(id).filter((number) => number >= from && number < end);
+  const views = [
+    [timeline.at(from), recording.viewAt(id, from)] as const,
+    ...own.map((number) => [timeline.at(number), recording.viewAt(id, number + 1)] as const),
+  ];
+  const roles = views.map(([ts, view]) => [ts, roleOf(view)] as const);
+  const place = { cat: 'role', pid: CLUSTER, tid: ROLES + id };
+  return [
+    ...views.flatMap(([ts, view], i) => counters(id, views[i - 1]?.[1] ?? null, view, ts)),
+    ...spansOf(roles, timeline.end).flatMap(({ from: ts, to, value: name }) =>
+      to > ts ? { ph: 'X', name, ...place, ts, dur: to - ts } : [],
+    ),
+  ];
 }
 
 function roleOf(view: PeerView | null): string {

@@ -5,7 +5,7 @@
  */
 import { jsonText, printable } from '../../lib/errors.ts';
 import { NONE } from '../../contract/peer.ts';
-import { downtimesOf, faultsOf } from '../fault-intervals.ts';
+import { downtimesOf, faultsOf, spansOf } from '../fault-intervals.ts';
 import { describeStretch } from '../format/notes.ts';
 import {
   windowOf,
@@ -14,6 +14,7 @@ import {
   type ExportOptions,
 } from './format/options.ts';
 import { inLogOrder, operationsOf, type Operation } from './operations.ts';
+import { serverIds } from '../../sim/schedule/bootstrap.ts';
 
 /** The distance between ranks. The visualiser shifts what it draws by up to 16 units. */
 const STEP = 100;
@@ -118,7 +119,7 @@ function descriptionOf({ end, does, text, server, index, call }: Operation): str
 function annotationsOf(recording: AnyRecording): Annotation[] {
   const { length, violation, violationAt } = recording;
   const annotations: Annotation[] = [
-    ...leadershipsOf(recording),
+    ...serverIds(recording.size).flatMap((node) => leadershipsOf(recording, node)),
     ...downtimesOf(recording).map(({ from, to, node }) => ({
       tag: `n${node}`,
       from,
@@ -149,28 +150,17 @@ function annotationsOf(recording: AnyRecording): Annotation[] {
   return annotations;
 }
 
-function leadershipsOf(recording: AnyRecording): Annotation[] {
-  const { size, length } = recording;
-  const annotations: Annotation[] = [];
-  for (let node = 1; node <= size; node++) {
-    let since = -1;
-    let term = 0;
-    const finish = (to: number): void => {
-      if (since < 0) return;
-      const text = `leader of T${term}`;
-      const details = between(since, to);
-      annotations.push({ tag: `n${node}`, from: since, to, text, details, colour: COLOURS.leader });
-      since = -1;
-    };
-    for (const number of recording.historyOf(node)) {
-      const view = recording.viewAt(node, number + 1);
-      const leads = view?.role === 'leader';
-      if (since >= 0 && (!leads || view.term !== term)) finish(number);
-      if (!leads || since >= 0) continue;
-      since = number;
-      term = view.term;
-    }
-    finish(length);
-  }
-  return annotations;
+function leadershipsOf(recording: AnyRecording, node: number): Annotation[] {
+  const terms = recording.historyOf(node).map((number) => {
+    const view = recording.viewAt(node, number + 1);
+    return [number, view?.role === 'leader' ? view.term : null] as const;
+  });
+  return spansOf(terms, recording.length).map(({ from, to, value }) => ({
+    tag: `n${node}`,
+    from,
+    to,
+    text: `leader of T${value}`,
+    details: between(from, to),
+    colour: COLOURS.leader,
+  }));
 }
