@@ -1,5 +1,5 @@
 /** Renders a counterexample as a Mermaid sequence diagram, for example for a GitHub comment. */
-import { allServers, diagram, renderLast, type StepLines } from '../format/mermaid-frame.ts';
+import { allServers, diagram, renderLast, note, type StepLines } from '../format/mermaid-frame.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
 import { isNecessary } from './necessity.ts';
 import { describeHealing, lostWriteReason, describeSize, nameOf } from './summary.ts';
@@ -22,14 +22,13 @@ export function printMermaid(counterexample: CounterexampleTrace): string {
   const { lines, omitted } = renderLast(steps.length, MAX_ARROWS, (at) =>
     stepLines(counterexample, steps[at]!),
   );
-  const note = (text: string): string => `  Note over ${over}: ${mermaidText(text)}`;
   const left =
-    omitted === 0 ? [] : [note(`The first ${omitted} of ${steps.length} steps are omitted`)];
+    omitted === 0 ? [] : [note(over, `The first ${omitted} of ${steps.length} steps are omitted`)];
   const body = [
-    note(`${title} (${describeSize(counterexample)})`),
+    note(over, `${title} (${describeSize(counterexample)})`),
     ...left,
     ...lines,
-    ...describeHealing(counterexample).map(note),
+    ...describeHealing(counterexample).map((text) => note(over, text)),
   ];
   return diagram(servers, body, ending(counterexample, over));
 }
@@ -47,12 +46,12 @@ function stepLines(counterexample: CounterexampleTrace, step: CounterexampleStep
     lines.push(`  n${from}->>n${to}: ${mermaidText(`${name} ${says}`)}`);
     // The arrow already shows the message.
     const after = `${name} ${changes.join(', ')}`;
-    if (changes.length > 0) lines.push(`  Note over n${node}: ${mermaidText(after)}`);
+    if (changes.length > 0) lines.push(note(`n${node}`, after));
   } else {
-    lines.push(`  Note over n${node}: ${mermaidText(label)}`);
+    lines.push(note(`n${node}`, label));
   }
   const reason = lostWriteReason(step);
-  if (reason !== null) lines.push(`  Note over n${node}: ${mermaidText(reason)}`);
+  if (reason !== null) lines.push(note(`n${node}`, reason));
   for (const place of step.sends) {
     const sent = counterexample.messages[place]!;
     if (!isNecessary(sent.loss)) continue;
@@ -71,10 +70,6 @@ function ending(
   if (violation === null) return [];
   const last = steps.at(-1);
   const place = violation.kind === 'liveness' || last === undefined ? over : `n${last.node}`;
-  return [
-    `  Note over ${place}: ${mermaidText(violation.message)}`,
-    ...references.map(
-      (each) => `  Note over ${place}: ${mermaidText(`${nameOf(each)}: ${each.text}`)}`,
-    ),
-  ];
+  const referred = references.map((each) => `${nameOf(each)}: ${each.text}`);
+  return [violation.message, ...referred].map((text) => note(place, text));
 }

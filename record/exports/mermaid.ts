@@ -4,7 +4,7 @@
  * a shrunk run, counterexample/mermaid.ts gives a better diagram.
  */
 import { NONE } from '../../contract/peer.ts';
-import { allServers, diagram, renderLast, type StepLines } from '../format/mermaid-frame.ts';
+import { allServers, diagram, renderLast, note, type StepLines } from '../format/mermaid-frame.ts';
 import { mermaidText } from '../format/mermaid-text.ts';
 import { changesOf, type Change } from '../changes.ts';
 import { describeEventWithReason, describeOutcome } from '../format/events.ts';
@@ -34,21 +34,19 @@ export function printMermaidRun(recording: AnyRecording, options: ExportOptions 
   const { from, end } = windowOf(recording, options);
   const { size, schedule, violation, length } = recording;
   const over = allServers(size);
-  const note = (text: string): string => `  Note over ${over}: ${mermaidText(text)}`;
   const { lines, omitted } = renderLast(end - from, MAX_MESSAGES, (at) =>
     eventLines(recording, from + at, over),
   );
   const first = from + omitted;
   const title = `seed ${tokenOf(schedule)}: events ${first} to ${end - 1} of ${length}`;
   const left =
-    omitted > 0 ? [note(`Events ${from} to ${first - 1} are omitted: too many to draw`)] : [];
+    omitted > 0 ? [note(over, `Events ${from} to ${first - 1} are omitted: too many to draw`)] : [];
+  const place = violation === null || violation.peer === NONE ? over : `n${violation.peer}`;
   const ending =
     violation === null || end < length
       ? []
-      : [
-          `  Note over ${violation.peer === NONE ? over : `n${violation.peer}`}: ${mermaidText(`${violation.property} is broken: ${violation.message}`)}`,
-        ];
-  return diagram(size, [note(title), ...left, ...lines], ending);
+      : [note(place, `${violation.property} is broken: ${violation.message}`)];
+  return diagram(size, [note(over, title), ...left, ...lines], ending);
 }
 
 /** The changes that the diagram shows. */
@@ -76,13 +74,9 @@ function eventLines(recording: AnyRecording, number: number, over: string): Step
   if (name === 'deliver') {
     arrows++;
     lines.push(`  n${from}->>n${node}: ${mermaidText(`#${number} ${what}`)}`);
-    if (changes.length > 0) {
-      lines.push(`  Note over ${place}: ${mermaidText(changes.join('; '))}`);
-    }
+    if (changes.length > 0) lines.push(note(place, changes.join('; ')));
   } else if (getsNote(recording, number) || changes.length > 0) {
-    lines.push(
-      `  Note over ${place}: ${mermaidText([`#${number} ${what}`, ...changes].join('; '))}`,
-    );
+    lines.push(note(place, [`#${number} ${what}`, ...changes].join('; ')));
   }
   for (const sent of event.sent) {
     if (sent.arrivals.length > 0 || (sent.fate !== 'lost' && sent.fate !== 'cut')) continue;

@@ -1,4 +1,5 @@
 /** What the sequence diagrams of a run and of a counterexample have in common. */
+import { mermaidText } from './mermaid-text.ts';
 
 /** Mermaid rejects longer texts (`maxTextSize`, counted as drawn). */
 const MAX_CHARACTERS = 50_000;
@@ -14,6 +15,11 @@ export interface StepLines {
 /** The place of a note that spans all servers. */
 export function allServers(size: number): string {
   return size > 1 ? `n1,n${size}` : 'n1';
+}
+
+/** Returns the line of a note over a server, or over {@link allServers}. */
+export function note(place: string, text: string): string {
+  return `  Note over ${place}: ${mermaidText(text)}`;
 }
 
 /** Returns a `sequenceDiagram` without a code fence. The lines of `violation` are marked at its end. */
