@@ -116,15 +116,7 @@ function groupsByValue(model: Model, operations: readonly Operation[]): readonly
       for (const part of all) if (value !== part && contains(value, part)) unite(value, part);
     }
   }
-  const groups = new Map<string, Operation[]>();
-  operations.forEach((operation, i) => {
-    const [value] = values[i]!;
-    const root = rootOf(textOf(value ?? null));
-    const group = groups.get(root);
-    if (group === undefined) groups.set(root, [operation]);
-    else group.push(operation);
-  });
-  return [...groups.values()];
+  return [...Map.groupBy(operations, (_, i) => rootOf(textOf(values[i]![0] ?? null))).values()];
 }
 
 /** Returns the test whether one value may derive from another; null if none can. */

@@ -81,21 +81,13 @@ function isUnsafe(value: unknown): boolean {
 
 /** A numeral of at most 15 digits and without an exponent survives the conversion to a double. */
 const MAY_ROUND = /[0-9][eE]|[0-9.]{16}/;
-const TOKEN = /\\.|"|-?[0-9][0-9.eE+-]*/g;
 
-/**
- * Parses valid JSON again with its numbers in quotes, because `JSON.parse` rounds them and does not
- * give their text. Returns undefined if none can have been rounded.
- */
+/** Parses valid JSON again, with the text of each number. That is slow, so it returns undefined if none can have been rounded. */
 function numeralsOf(json: string): unknown {
   if (!MAY_ROUND.test(json)) return undefined;
-  let isInString = false;
-  const quoted = json.replace(TOKEN, (token) => {
-    if (token === '"') isInString = !isInString;
-    else if (!isInString) return `"${token}"`;
-    return token;
-  });
-  return JSON.parse(quoted);
+  return JSON.parse(json, (_, value: unknown, context?: { readonly source?: string }) =>
+    typeof value === 'number' ? context!.source : value,
+  );
 }
 
 /** Converts a parsed value. `numerals` is the same value from {@link numeralsOf}, or undefined. */
