@@ -130,10 +130,13 @@ function buildHeader<S, M extends PeerMessage>(
 }
 
 /** Returns the first timed event. Decision lists and walks are untimed until their heal phase. */
-export function timedFrom<S, M extends PeerMessage>({ schedule, events }: Recording<S, M>): number {
+export function timedFrom<S, M extends PeerMessage>({
+  schedule,
+  length,
+  healAt,
+}: Recording<S, M>): number {
   if (schedule.decisions === undefined && schedule.walk === undefined) return 0;
-  const heal = events.findIndex(({ name }) => name === 'heal');
-  return heal < 0 ? events.length : heal + 1;
+  return Math.min(length, healAt + 1);
 }
 
 function violationData<S, M extends PeerMessage>({

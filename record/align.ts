@@ -51,9 +51,8 @@ export function align(
   areAlike = haveSameOutcome,
   added = -1,
 ): Alignment {
-  const [healOfA, healOfB] = [healOf(a), healOf(b)];
   // Events are counted at each server, so those of a recovery would stand in for missing earlier ones.
-  const mayPair = (x: number, y: number): boolean => y !== added && (y < healOfB || x >= healOfA);
+  const mayPair = (x: number, y: number): boolean => y !== added && (y < b.healAt || x >= a.healAt);
   if ((a.schedule.decisions ?? b.schedule.decisions) === undefined)
     return match(a, b, areAlike, mayPair);
   const [left, right] = [twinOf(a), twinOf(b)];
@@ -66,11 +65,6 @@ export function align(
     same: row.same,
   });
   return { rows: rows.map(inRuns), first };
-}
-
-/** The event with which the heal phase begins, or Infinity. */
-function healOf({ events }: Recording): number {
-  return events.find(({ name }) => name === 'heal')?.number ?? Infinity;
 }
 
 function haveSameOutcome(a: Recording, x: number, b: Recording, y: number): boolean {
@@ -209,7 +203,7 @@ const twins = new WeakMap<Recording, Recording>();
  */
 export function twinOf(run: Recording): Recording {
   const { peer, schedule, canResume, events } = run;
-  const isPlain = schedule.decisions !== undefined && !events[healOf(run)]?.touches.length;
+  const isPlain = schedule.decisions !== undefined && !events[run.healAt]?.touches.length;
   if (isPlain || !canResume) return run;
   return twins.getOrInsertComputed(run, () => {
     const config = withNonZeroLatency(schedule.config);

@@ -53,7 +53,7 @@ export function recordSteps<S, M extends PeerMessage>(
 /** Like {@link recordSteps}, for a run that is already recorded. */
 export function stepsOf(recording: Recording, settled: NormalisedRun): RunRecord {
   const { peer } = recording;
-  const events = decidedEvents(recording.events);
+  const events = recording.events.slice(0, recording.healAt);
   const isHealed = events.length < recording.length;
   const last = settled.decisions.length - 1;
   const timesUs = settled.decisions.map(({ atUs }, at) => atUs ?? (at + 1) * STEP_US);
@@ -118,15 +118,7 @@ export function stepsOf(recording: Recording, settled: NormalisedRun): RunRecord
       ),
     };
   });
-  return { settled, recording, stepOf, steps, messages, servers: recording.size };
-}
-
-/** Returns the events before the heal phase. */
-function decidedEvents<S, M extends PeerMessage>(
-  events: readonly RunEvent<S, M>[],
-): readonly RunEvent<S, M>[] {
-  const healedAt = events.findIndex(({ name }) => name === 'heal');
-  return healedAt < 0 ? events : events.slice(0, healedAt);
+  return { settled, recording, stepOf, steps, messages };
 }
 
 /** Unless `isSingle`, the writes of an event become durable together, under the token of the last one. */
@@ -188,6 +180,4 @@ export interface RunRecord {
   readonly stepOf: (event: number) => number;
   readonly steps: readonly RecordedStep[];
   readonly messages: readonly SentMessage[];
-  /** Number of servers. */
-  readonly servers: number;
 }

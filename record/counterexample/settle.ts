@@ -6,9 +6,7 @@ import { decisionsOf } from '../../sim/scheduler/decisions/decision-scheduler.ts
 import type { Peer, PeerMessage } from '../../contract/peer.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import { withDecisions, toDecisions } from '../../sim/to-decisions.ts';
-import { EventKind } from '../../sim/node/events.ts';
 import type { Violation } from '../../sim/check/violation.ts';
-import type { Observer } from '../../sim/world/observer.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Recording } from '../recording.ts';
@@ -36,12 +34,11 @@ export function normalise<S, M extends PeerMessage>(
 ): NormalisedRun {
   if (schedule.decisions === undefined)
     return normalise(peer, toDecisions(peer, schedule).schedule);
-  const watch = new HealObserver();
-  const simulation = simulate<S, M>({ peer, ...schedule, observer: watch });
+  const simulation = simulate<S, M>({ peer, ...schedule });
   simulation.run();
   const { violation } = simulation;
   // A safety violation in the heal phase needs steps, so that phase is converted to decisions too.
-  if (watch.healed && violation !== null && violation.kind !== 'liveness') {
+  if (simulation.healed && violation !== null && violation.kind !== 'liveness') {
     return normalise(peer, toDecisions(peer, schedule).schedule);
   }
   const decisions = decisionsOf(simulation)!.applied.slice();
@@ -52,11 +49,10 @@ export function normalise<S, M extends PeerMessage>(
 
 /** Returns, for each step of the counterexample of `recording`, the number of its first event. */
 export function stepEvents(recording: Recording): number[] {
-  const { events, schedule, violation } = recording;
-  const heal = events.findIndex(({ name }) => name === 'heal');
+  const { events, schedule, violation, length, healAt } = recording;
   // As in `normalise`, the heal phase has steps only if a safety violation occurs in it.
-  const hasHealSteps = heal >= 0 && violation !== null && violation.kind !== 'liveness';
-  const end = heal < 0 || hasHealSteps ? events.length : heal;
+  const hasHealSteps = healAt < length && violation !== null && violation.kind !== 'liveness';
+  const end = hasHealSteps ? length : Math.min(length, healAt);
   if (schedule.decisions === undefined || hasHealSteps) {
     const count = recording.decidedAt(end);
     return Array.from({ length: count }, (_, step) => recording.positionAfter(step + 1) - 1);
@@ -66,12 +62,4 @@ export function stepEvents(recording: Recording): number[] {
     .slice(0, end)
     .filter(({ timeUs }, i) => timeUs > (events[i - 1]?.timeUs ?? 0))
     .map(({ number }) => number);
-}
-
-class HealObserver implements Observer {
-  healed = false;
-
-  onEvent({ event }: Parameters<Observer['onEvent']>[0]): void {
-    if (event.kind === EventKind.Heal) this.healed = true;
-  }
 }

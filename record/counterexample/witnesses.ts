@@ -76,6 +76,6 @@ export function pastOfViolation(record: RunRecord, { roots }: Witnesses): Violat
   const { violation } = record.settled;
   const last = record.steps.length - 1;
   if (violation === null || violation.kind === 'liveness' || last < 0) return null;
-  const inside = clocksOf(record.steps, record.servers).coneOf(roots ?? [last]);
+  const inside = clocksOf(record.steps, record.recording.size).coneOf(roots ?? [last]);
   return { inside, of: roots === null ? 'last step' : 'violation' };
 }

@@ -72,10 +72,8 @@ export function operationsOf(recording: AnyRecording): Operation[] {
   // probe.
   const hasClients = schedule.decisions === undefined && schedule.walk === undefined;
   const log = new OperationLog(committedIndices(recording));
-  let isHealed = false;
   for (const event of events) {
     const { number, name, node, effects, answers, asides } = event;
-    if (name === 'heal') isHealed = true;
     const asked = requestInEvent(event);
     if (asked !== null && !log.isAnswered(asked)) {
       const operation = log.ask(asked, number);
@@ -83,7 +81,7 @@ export function operationsOf(recording: AnyRecording): Operation[] {
       for (const effect of effects) {
         if (effect.type !== 'proposalAccepted') continue;
         operation.mayHappen = true;
-        if (hasClients || isHealed) continue;
+        if (hasClients || number >= recording.healAt) continue;
         const { incarnation } = recording.touchAt(node, number + 1);
         operation.accepted = { node, index: effect.index, term: effect.term, incarnation };
       }
