@@ -48,11 +48,14 @@ function prepare(canvas: HTMLCanvasElement, width: number, height: number): Cont
   return context;
 }
 
+/** The painter of each kind begins with the shape's ink for both its fill and its stroke. */
 function paintShape(context: Context, shape: Shape, theme: Theme): void {
+  const colour = resolveInk(shape.ink, theme);
   context.globalAlpha = shape.alpha;
+  context.fillStyle = context.strokeStyle = colour;
   switch (shape.kind) {
     case 'line':
-      paintLine(context, shape, theme);
+      paintLine(context, shape, colour);
       break;
     case 'head':
       paintHead(context, shape, theme);
@@ -70,12 +73,10 @@ function paintShape(context: Context, shape: Shape, theme: Theme): void {
 
 function paintLine(
   context: Context,
-  { x1, y1, x2, y2, ink, width, dash, fades }: LineShape,
-  theme: Theme,
+  { x1, y1, x2, y2, width, dash, fades }: LineShape,
+  colour: string,
 ): void {
-  const colour = resolveInk(ink, theme);
   context.lineWidth = width;
-  context.strokeStyle = colour;
   if (fades === true) {
     const gradient = context.createLinearGradient(x1, y1, x2, y2);
     gradient.addColorStop(0, colour);
@@ -94,11 +95,10 @@ const HATCH = 6;
 
 function paintBand(
   context: Context,
-  { x, y, width, height, ink, hatched }: BandShape,
+  { x, y, width, height, hatched }: BandShape,
   theme: Theme,
 ): void {
   if (!hatched) {
-    context.fillStyle = resolveInk(ink, theme);
     context.fillRect(x, y, width, height);
     return;
   }
@@ -118,7 +118,6 @@ function paintBand(
     context.lineTo(x + width, line);
   }
   context.lineWidth = 1;
-  context.strokeStyle = resolveInk(ink, theme);
   context.stroke();
   context.restore();
 }
@@ -155,7 +154,7 @@ function paintLabel(
 const HEAD_LENGTH = 8;
 const HEAD_WIDTH = 3.4;
 
-function paintHead(context: Context, { x, y, dx, dy, ink, hollow }: HeadShape, theme: Theme): void {
+function paintHead(context: Context, { x, y, dx, dy, hollow }: HeadShape, theme: Theme): void {
   const length = Math.hypot(dx, dy) || 1;
   const [ux, uy] = [dx / length, dy / length];
   context.beginPath();
@@ -163,16 +162,14 @@ function paintHead(context: Context, { x, y, dx, dy, ink, hollow }: HeadShape, t
   context.lineTo(x - ux * HEAD_LENGTH - uy * HEAD_WIDTH, y - uy * HEAD_LENGTH + ux * HEAD_WIDTH);
   context.lineTo(x - ux * HEAD_LENGTH + uy * HEAD_WIDTH, y - uy * HEAD_LENGTH - ux * HEAD_WIDTH);
   context.closePath();
-  context.fillStyle = hollow ? theme.panel : resolveInk(ink, theme);
+  if (hollow) context.fillStyle = theme.panel;
   context.fill();
   if (!hollow) return;
   context.lineWidth = 1.2;
-  context.strokeStyle = resolveInk(ink, theme);
   context.stroke();
 }
 
-function paintMark(context: Context, { x, y, form, size, ink }: MarkShape, theme: Theme): void {
-  const colour = resolveInk(ink, theme);
+function paintMark(context: Context, { x, y, form, size }: MarkShape, theme: Theme): void {
   context.beginPath();
   if (form === 'cross') {
     context.moveTo(x - size, y - size);
@@ -180,7 +177,6 @@ function paintMark(context: Context, { x, y, form, size, ink }: MarkShape, theme
     context.moveTo(x - size, y + size);
     context.lineTo(x + size, y - size);
     context.lineWidth = 2;
-    context.strokeStyle = colour;
     context.stroke();
     return;
   }
@@ -201,7 +197,6 @@ function paintMark(context: Context, { x, y, form, size, ink }: MarkShape, theme
     ]);
   if (form === 'ring') {
     context.lineWidth = 2;
-    context.strokeStyle = colour;
     if (size < 8) {
       context.fillStyle = theme.panel;
       context.fill();
@@ -209,7 +204,6 @@ function paintMark(context: Context, { x, y, form, size, ink }: MarkShape, theme
     context.stroke();
     return;
   }
-  context.fillStyle = colour;
   context.fill();
   context.lineWidth = 1;
   context.strokeStyle = theme.panel;
