@@ -25,7 +25,7 @@ export async function decodeRun(base64: string): Promise<RunData> {
 /** Reads what `packRun` has written. Throws Error if it is damaged or of another version. */
 export function unpackRun(bytes: Uint8Array): RunData {
   const unpacker = new Unpacker(bytes);
-  const header = unpacker.json() as RunHeader;
+  const header = unpacker.json() as RunHeader & { readonly version: number };
   if (header.version !== PAYLOAD_VERSION) {
     throw new Error(
       `found a run in format ${String(header.version)}, expected format ${PAYLOAD_VERSION}`,
@@ -88,7 +88,7 @@ function readColumns(header: RunHeader, unpacker: Unpacker): RunData {
       labels: events.labelsOf(number),
       outcome: [
         ...events.outcomeOf(number),
-        ...describeSent(node, packed.sent(firstSent, endSent)),
+        ...describeSent(node, messages.slice(firstSent, endSent)),
       ],
       logs: events.logsOf(number),
       note,

@@ -57,7 +57,7 @@ export function packRun<S, M extends PeerMessage>(
   annotations: RunAnnotations,
 ): Uint8Array {
   const packer = new Packer();
-  packer.json(buildHeader(recording, annotations));
+  packer.json({ version: PAYLOAD_VERSION, ...buildHeader(recording, annotations) });
   packEvents(packer, recording);
   packMessages(packer, recording);
   const pool = new EntryPool();
@@ -103,7 +103,6 @@ function buildHeader<S, M extends PeerMessage>(
 ): RunHeader {
   const { schedule, peer, size, length, result } = recording;
   return {
-    version: PAYLOAD_VERSION,
     scenario: schedule.scenario,
     seed: formatSeed(schedule.seed),
     seedToken: recording.canResume ? tokenOf(schedule) : undefined,

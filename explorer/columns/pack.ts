@@ -52,19 +52,17 @@ export class Packer {
    */
   texts(list: readonly (string | null)[]): void {
     const places = new Map<string, number>();
-    const unique: string[] = [];
     // 0 is null, 1 is a new string, and 1 + d is the d-th most recent distinct string.
     this.numbers(
       list.map((text) => {
         if (text === null) return 0;
         const place = places.get(text);
-        if (place !== undefined) return 1 + unique.length - place;
-        places.set(text, unique.length);
-        unique.push(text);
+        if (place !== undefined) return 1 + places.size - place;
+        places.set(text, places.size);
         return 1;
       }),
     );
-    this.templates(unique);
+    this.templates([...places.keys()]);
   }
 
   private templates(texts: readonly string[]): void {
@@ -77,12 +75,7 @@ export class Packer {
         found.push(Number(digits));
         return SLOT;
       });
-      let place = places.get(template);
-      if (place === undefined) {
-        place = slots.length;
-        places.set(template, place);
-        slots.push(found.map(() => []));
-      }
+      const place = places.getOrInsertComputed(template, () => slots.push(found.map(() => [])) - 1);
       const columns = slots[place]!;
       for (let i = 0; i < found.length; i++) columns[i]!.push(found[i]!);
       return place;

@@ -17,15 +17,10 @@ export class EventColumns {
   readonly firstSent: Uint32Array;
   /** How often the tick timer fired in each event. */
   readonly ticks: Float64Array;
-  private readonly outcomes: TextColumn;
-  private readonly firstOutcome: Uint32Array;
-  private readonly logs: TextColumn;
-  private readonly firstLog: Uint32Array;
-  private readonly firstLabel: Uint32Array;
-  private readonly labelNodes: Float64Array;
-  private readonly labels: TextColumn;
-  private readonly touches: Float64Array;
-  private readonly firstTouch: Uint32Array;
+  readonly outcomeOf: (event: number) => string[];
+  readonly logsOf: (event: number) => string[];
+  readonly labelsOf: (event: number) => LabelData[];
+  readonly touchesOf: (event: number) => number[];
 
   constructor(unpacker: Unpacker, length: number) {
     this.length = length;
@@ -41,58 +36,26 @@ export class EventColumns {
     this.firstSent = toOffsets(sent.subarray(1), sent[0]);
     this.subjects = unpacker.texts();
     this.joined = unpacker.numbers();
-    this.firstOutcome = toOffsets(unpacker.numbers());
-    this.outcomes = unpacker.texts();
-    this.firstLog = toOffsets(unpacker.numbers());
-    this.logs = unpacker.texts();
+    this.outcomeOf = unpacker.lists(() => unpacker.texts());
+    this.logsOf = unpacker.lists(() => unpacker.texts());
     this.ticks = unpacker.numbers();
-    this.firstLabel = toOffsets(unpacker.numbers());
-    this.labelNodes = unpacker.numbers();
-    this.labels = unpacker.texts();
-    this.firstTouch = toOffsets(unpacker.numbers());
-    this.touches = unpacker.numbers();
-  }
-
-  outcomeOf(event: number): string[] {
-    return textsAt(this.outcomes, this.firstOutcome, event);
-  }
-
-  logsOf(event: number): string[] {
-    return textsAt(this.logs, this.firstLog, event);
-  }
-
-  labelsOf(event: number): LabelData[] {
-    const labels: LabelData[] = [];
-    for (let i = this.firstLabel[event]!; i < this.firstLabel[event + 1]!; i++) {
-      labels.push({ node: this.labelNodes[i]!, text: this.labels.at(i)! });
-    }
-    return labels;
-  }
-
-  touchesOf(event: number): readonly number[] {
-    return listAt(this.touches, this.firstTouch, event);
+    this.labelsOf = unpacker.lists(() => {
+      const [nodes, texts] = [unpacker.numbers(), unpacker.texts()];
+      return { at: (place) => ({ node: nodes[place]!, text: texts.at(place)! }) };
+    });
+    this.touchesOf = unpacker.lists(() => unpacker.numbers());
   }
 
   /** Returns, for each server, the events that happened at it or changed it. */
   histories(servers: number): number[][] {
     const histories: number[][] = Array.from({ length: servers + 1 }, () => []);
-    const { nodes, touches, firstTouch } = this;
     for (let event = 0; event < this.length; event++) {
-      const node = nodes[event]!;
+      const node = this.nodes[event]!;
       histories[node]!.push(event);
-      for (let i = firstTouch[event]!; i < firstTouch[event + 1]!; i++) {
-        if (touches[i] !== node) histories[touches[i]!]!.push(event);
-      }
+      for (const other of this.touchesOf(event)) if (other !== node) histories[other]!.push(event);
     }
     return histories;
   }
-}
-
-/** Returns one of the lists concatenated in `all`. */
-function textsAt(all: TextColumn, begins: Uint32Array, place: number): string[] {
-  const texts: string[] = [];
-  for (let i = begins[place]!; i < begins[place + 1]!; i++) texts.push(all.at(i)!);
-  return texts;
 }
 
 export class MessageColumns {
@@ -148,20 +111,6 @@ export class MessageColumns {
     return listAt(this.arrivals, this.firstArrival, message);
   }
 
-  /** Returns the fields needed to describe the sending of messages `first` to `end - 1`. */
-  sent(first: number, end: number): Pick<RunMessage, 'from' | 'to' | 'says' | 'fate'>[] {
-    const list: Pick<RunMessage, 'from' | 'to' | 'says' | 'fate'>[] = [];
-    for (let i = first; i < end; i++) {
-      list.push({
-        from: this.from[i]!,
-        to: this.to[i]!,
-        says: this.says.at(i)!,
-        fate: this.fates.at(i)! as RunMessage['fate'],
-      });
-    }
-    return list;
-  }
-
   /**
    * Returns, for each event, the event that sent the delivered message. It is -1 if nothing was
    * delivered or the message was sent at start-up.
@@ -207,6 +156,10 @@ export class PackedMessage implements MessageData {
 
   get arrivals(): readonly number[] {
     return this.#columns.arrivalsOf(this.number);
+  }
+
+  get fate(): RunMessage['fate'] {
+    return this.#columns.fates.at(this.number)! as RunMessage['fate'];
   }
 
   get outcome(): MessageData['outcome'] {

@@ -60,6 +60,13 @@ export class Unpacker {
     return new TextColumn(ids, templates, this.numbers(), this.numbers());
   }
 
+  /** Reads the lengths of a list for each row, and then the items of all lists with `read`. */
+  lists<T>(read: () => { at(place: number): T | null | undefined }): (row: number) => T[] {
+    const begins = toOffsets(this.numbers());
+    const all = read();
+    return (row) => listAt(all, begins, row);
+  }
+
   private varint(): number {
     const { bytes } = this;
     let byte = bytes[this.at++]!;
@@ -149,13 +156,13 @@ export function toOffsets(lengths: Float64Array, first = 0): Uint32Array {
 }
 
 /** Returns one of the lists concatenated in `all`. See {@link toOffsets}. */
-export function listAt(
-  all: Float64Array | Uint32Array,
+export function listAt<T>(
+  all: { at(place: number): T | null | undefined },
   begins: Uint32Array,
   place: number,
-): number[] {
-  const list: number[] = [];
-  for (let i = begins[place]!; i < begins[place + 1]!; i++) list.push(all[i]!);
+): T[] {
+  const list: T[] = [];
+  for (let i = begins[place]!; i < begins[place + 1]!; i++) list.push(all.at(i)!);
   return list;
 }
 

@@ -8,6 +8,8 @@ import type { DisabledCheck } from '../../record/format/checks.ts';
 import type { SourceExcerpt } from '../../record/source.ts';
 import type { TestOutline } from './test-run.ts';
 import type { ReportNote } from '../../lib/notes.ts';
+import type { Configuration, ProgressView } from '../../contract/index.ts';
+import type { MessageOutcome } from '../../record/message-fate.ts';
 
 /** One event. Times are in virtual microseconds. */
 export interface EventData {
@@ -62,7 +64,7 @@ export interface MessageData {
   readonly sentIn: number;
   /** The events in which it arrived. Empty if it never did. */
   readonly arrivals: readonly number[];
-  readonly outcome: 'delivered' | 'discarded' | 'lost' | 'cut' | 'held-back' | 'in-flight';
+  readonly outcome: MessageOutcome;
   /** Whether a later message of its link arrived before it. */
   readonly overtaken: boolean;
   /** Whether it answers another message, according to the peer's `kinds`. */
@@ -90,17 +92,10 @@ export interface ServerData {
   /** The index of the snapshot that a lab solution has stored. Its `log` goes on showing the applied entries. */
   readonly storedSnapshot?: number;
   /** The membership as this server knows it, or null if the peer does not expose it. */
-  readonly configuration: {
-    readonly voters: readonly number[];
-    /** The old voters of a joint configuration. */
-    readonly outgoing: readonly number[];
-    readonly learners: readonly number[];
-  } | null;
+  readonly configuration: Configuration | null;
   readonly log: LogData;
   /** A leader's replication progress, indexed by server ID (slot 0 is unused), otherwise null. */
-  readonly progress:
-    | readonly ({ readonly matchIndex: number; readonly nextIndex: number } | null)[]
-    | null;
+  readonly progress: readonly (ProgressView | null)[] | null;
   /** This is present while the server collects pre-votes, if the peer shows that. */
   readonly preCandidate?: true;
   /** The fields above that hold only a placeholder, or the simulator's inference. */
@@ -184,7 +179,8 @@ export interface EventSource extends SourceExcerpt {
   readonly event: number;
 }
 
-export interface RunData {
+/** The JSON header of a payload, apart from its version. */
+export interface RunHeader {
   readonly scenario: string;
   /** Decimal. */
   readonly seed: string;
@@ -217,16 +213,19 @@ export interface RunData {
   readonly executed?: ExecutedCode | undefined;
   /** Command lines that open the run elsewhere. `{at}` stands for the current position. */
   readonly commands: readonly { readonly label: string; readonly text: string }[];
-  readonly messages: readonly MessageData[];
   readonly stretches: readonly StretchData[];
+  /** The events of `RunData.joined` that the code never sees, which moves pass over. */
+  readonly unseen: readonly number[];
+}
+
+export interface RunData extends RunHeader {
+  readonly messages: readonly MessageData[];
   event(number: number): EventData;
   /** The time and server of every event. For a full scan these are much faster than `event`. */
   readonly times: Float64Array;
   readonly nodes: Uint8Array;
   /** The events that share the row and description of their predecessor, in ascending order. */
   readonly joined: ArrayLike<number>;
-  /** Those of them that the code never sees, which moves pass over. */
-  readonly unseen: readonly number[];
   /** Present if the run is that of a Go test, which has no peer. */
   readonly test?: TestOutline;
   /**
@@ -248,30 +247,3 @@ export interface RunData {
 
 /** The version of the payload format. A page only reads payloads of its own version. */
 export const PAYLOAD_VERSION = 10;
-
-/** The JSON header of a payload. */
-export type RunHeader = Pick<
-  RunData,
-  | 'scenario'
-  | 'seed'
-  | 'seedToken'
-  | 'isDerived'
-  | 'peer'
-  | 'servers'
-  | 'length'
-  | 'hash'
-  | 'verdict'
-  | 'verdictText'
-  | 'violation'
-  | 'conflict'
-  | 'opensAt'
-  | 'timedFrom'
-  | 'invariants'
-  | 'unwatched'
-  | 'story'
-  | 'sources'
-  | 'executed'
-  | 'commands'
-  | 'stretches'
-  | 'unseen'
-> & { readonly version: number };

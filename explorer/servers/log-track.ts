@@ -29,13 +29,10 @@ export class EntryPool {
     if (known !== undefined) return known;
     const command = shorten(describeEntry(entry), COMMAND_LENGTH);
     const key = `${shownTerm(entry)} ${command}`;
-    let place = this.places.get(key);
-    if (place === undefined) {
-      place = this.terms.length;
-      this.places.set(key, place);
-      this.terms.push(shownTerm(entry));
+    const place = this.places.getOrInsertComputed(key, () => {
       this.commands.push(command);
-    }
+      return this.terms.push(shownTerm(entry)) - 1;
+    });
     this.known.set(entry, place);
     return place;
   }

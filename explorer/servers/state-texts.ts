@@ -58,8 +58,7 @@ export class StateTexts {
   }
 
   private store(value: unknown, width: number, text: string): number {
-    const number = this.numbers.get(text) ?? this.numbers.size + 1;
-    this.numbers.set(text, number);
+    const number = this.numbers.getOrInsert(text, this.numbers.size + 1);
     if (isObject(value)) this.printed.set(value, { width, number });
     return number;
   }

@@ -20,6 +20,7 @@ import {
   type LineShape,
   type Shape,
   type LabelShape,
+  type Segment,
 } from './shapes.ts';
 
 /** With more messages than this in the viewport, only the selected ones are labelled. */
@@ -184,13 +185,6 @@ export function segmentShapes(
     return [line, { kind: 'mark', x, y, form: 'cross', size: 4, ink: 'dropped', alpha }];
   }
   return [line, { kind: 'head', x, y, dx: x - x1, dy: y - y1, ink, hollow: isReply, alpha }];
-}
-
-interface Segment {
-  readonly x1: number;
-  readonly y1: number;
-  readonly x2: number;
-  readonly y2: number;
 }
 
 /** The gap between an arrowhead and the centre of a lane, in pixels. */

@@ -3,15 +3,21 @@ import type { Ink } from '../model/colours.ts';
 
 export type { Ink };
 
-export interface LineShape {
-  readonly kind: 'line';
+interface Inked {
+  readonly ink: Ink;
+  readonly alpha: number;
+}
+
+export interface Segment {
   readonly x1: number;
   readonly y1: number;
   readonly x2: number;
   readonly y2: number;
-  readonly ink: Ink;
+}
+
+export interface LineShape extends Segment, Inked {
+  readonly kind: 'line';
   readonly width: number;
-  readonly alpha: number;
   readonly dash?: readonly number[];
   /** Whether it fades out towards its second end. */
   readonly fades?: boolean;
@@ -20,42 +26,32 @@ export interface LineShape {
 }
 
 /** An arrowhead that points in the direction (`dx`, `dy`). */
-export interface HeadShape {
+export interface HeadShape extends Inked {
   readonly kind: 'head';
   readonly x: number;
   readonly y: number;
   readonly dx: number;
   readonly dy: number;
-  readonly ink: Ink;
   readonly hollow: boolean;
-  readonly alpha: number;
 }
 
 export type Mark = 'circle' | 'ring' | 'square' | 'diamond' | 'triangle' | 'cross';
 
-export interface MarkShape {
+export interface MarkShape extends Inked {
   readonly kind: 'mark';
   readonly x: number;
   readonly y: number;
   readonly form: Mark;
   /** Half its width in pixels. */
   readonly size: number;
-  readonly ink: Ink;
-  readonly alpha: number;
 }
 
-export interface BandShape {
+export interface BandShape extends Box, Inked {
   readonly kind: 'band';
-  readonly x: number;
-  readonly y: number;
-  readonly width: number;
-  readonly height: number;
-  readonly ink: Ink;
-  readonly alpha: number;
   readonly hatched: boolean;
 }
 
-export interface LabelShape {
+export interface LabelShape extends Inked {
   readonly kind: 'label';
   /** The anchor point. `align` applies horizontally; the text is centred vertically. */
   readonly x: number;
@@ -64,11 +60,9 @@ export interface LabelShape {
   /** In radians. */
   readonly angle: number;
   readonly text: string;
-  readonly ink: Ink;
   /** The colour of the background plate. */
   readonly background: Ink;
   readonly strong: boolean;
-  readonly alpha: number;
 }
 
 export type Shape = LineShape | HeadShape | MarkShape | BandShape | LabelShape;
