@@ -17,7 +17,7 @@ declare global {
 
 options.vnode = escapeNode;
 applyTheme(matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
-const root = document.querySelector<HTMLElement>('#app') ?? addRoot();
+const root = document.querySelector<HTMLElement>('#app')!;
 
 try {
   const run = await decodeRun(document.querySelector('#run')?.textContent ?? '');
@@ -28,11 +28,4 @@ try {
   root.className = 'failed';
   root.textContent = `This page cannot show its run: ${visibleText(errorMessage(error))}`;
   throw error;
-}
-
-function addRoot(): HTMLElement {
-  const element = document.createElement('div');
-  element.id = 'app';
-  document.body.append(element);
-  return element;
 }

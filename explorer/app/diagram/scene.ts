@@ -9,8 +9,6 @@ import { findLandmarks, conflictPins } from '../model/summary.ts';
 
 export interface Scene {
   readonly run: RunData;
-  /** The server of each event, or 0 for an event at no server. */
-  readonly nodes: Uint8Array;
   readonly rows: Rows;
   readonly lanes: Lanes;
   readonly flights: Flights;
@@ -47,11 +45,10 @@ export interface Emphasis {
 }
 
 export function buildScene(run: RunData): Scene {
-  const { times, nodes, joined } = run;
+  const { times, joined } = run;
   const lanes = new Lanes(run);
   return {
     run,
-    nodes,
     rows: new Rows(
       run.length,
       findFolds(times).filter(({ before }) => before > run.timedFrom),

@@ -47,8 +47,9 @@ interface Cone {
   }[];
 }
 
-/** Scans all events, which takes 1 to 2 ms per 100,000. `nodes` holds the server of each event. */
-export function causalCone(run: RunData, nodes: ArrayLike<number>, event: number): Cone {
+/** Scans all events, which takes 1 to 2 ms per 100,000. */
+export function causalCone(run: RunData, event: number): Cone {
+  const { nodes } = run;
   let past = 0;
   let future = 0;
   const last = new Int32Array(run.servers + 1).fill(-1);

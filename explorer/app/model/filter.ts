@@ -152,11 +152,9 @@ function testText(text: string): Test {
 
 function droppedIn({ note, message, firstSent, endSent }: EventData, run: RunData): boolean {
   if (message >= 0 && note !== null) return true;
-  for (let sent = firstSent; sent < endSent; sent++) {
-    const { outcome } = run.messages[sent]!;
-    if (outcome === 'lost' || outcome === 'cut' || outcome === 'held-back') return true;
-  }
-  return false;
+  return run.messages
+    .slice(firstSent, endSent)
+    .some(({ outcome }) => outcome === 'lost' || outcome === 'cut' || outcome === 'held-back');
 }
 
 function someMessage(
@@ -165,8 +163,7 @@ function someMessage(
   test: (message: RunData['messages'][number]) => boolean,
 ): boolean {
   if (message >= 0 && test(run.messages[message]!)) return true;
-  for (let sent = firstSent; sent < endSent; sent++) if (test(run.messages[sent]!)) return true;
-  return false;
+  return run.messages.slice(firstSent, endSent).some(test);
 }
 
 function parseServer(value: string, servers: number): number {

@@ -69,15 +69,10 @@ function computeSpans(run: RunData, node: number): Span[] {
 }
 
 function findNewTerms(terms: readonly (readonly [term: number, event: number])[]): number[] {
-  const first = new Map<number, number>();
-  for (const [term, event] of terms) {
-    const known = first.get(term);
-    if (known === undefined || event < known) first.set(term, event);
-  }
   // A skipped term can first appear after a higher one, and then it is not new.
   let highest = -1;
-  return [...first]
-    .sort((a, b) => a[1] - b[1])
+  return terms
+    .toSorted((a, b) => a[1] - b[1])
     .flatMap(([term, event]) => {
       if (term <= highest) return [];
       highest = term;

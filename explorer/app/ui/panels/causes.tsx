@@ -20,11 +20,11 @@ interface Props {
 }
 
 export function CausesPanel({ scene, at, shown, go, onShow }: Props) {
-  const { run, lanes, nodes } = scene;
+  const { run, lanes } = scene;
   const event = at - 1;
   const cone = useMemo(
-    () => (event < 0 || nodes[event] === 0 ? null : causalCone(run, nodes, event)),
-    [run, nodes, event],
+    () => (event < 0 || run.nodes[event] === 0 ? null : causalCone(run, event)),
+    [run, event],
   );
   if (event < 0) return <p class="muted">Select an event to see its causes and effects.</p>;
   if (cone === null) {
