@@ -339,10 +339,10 @@ describe('payload', () => {
   test('of another version or damaged is rejected', () => {
     const bytes = packRun(recordScenario('canary', 2), NOTHING);
     const text = Buffer.from(bytes).toString('latin1');
-    const other = Uint8Array.from(text.replace('"version":10', '"version":12'), (c) =>
+    const other = Uint8Array.from(text.replace('"version":11', '"version":12'), (c) =>
       c.charCodeAt(0),
     );
-    expect(() => unpackRun(other)).toThrow('found a run in format 12, expected format 10');
+    expect(() => unpackRun(other)).toThrow('found a run in format 12, expected format 11');
     const longer = new Uint8Array(bytes.length + 1);
     longer.set(bytes);
     expect(() => unpackRun(longer)).toThrow('damaged');

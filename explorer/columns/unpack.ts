@@ -124,17 +124,12 @@ export class TextColumn {
     return this.ids.length;
   }
 
-  /** The number of distinct strings. */
-  get size(): number {
-    return this.templateOf.length;
-  }
-
   at(place: number): string | null {
     const id = this.ids[place]!;
     return id < 0 ? null : this.text(id);
   }
 
-  text(id: number): string {
+  private text(id: number): string {
     const template = this.templateOf[id]!;
     const parts = this.parts[template]!;
     let text = parts[0]!;

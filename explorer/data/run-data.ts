@@ -246,4 +246,4 @@ export interface RunData extends RunHeader {
 }
 
 /** The version of the payload format. A page only reads payloads of its own version. */
-export const PAYLOAD_VERSION = 10;
+export const PAYLOAD_VERSION = 11;

@@ -1,14 +1,5 @@
 /** The encoding of server state, shared by the writer and the reader of the payload. */
 
-/** The encodings of a changed value. */
-export const ValueKind = {
-  None: 0,
-  Integer: 1,
-  Text: 2,
-  /** The value that the previous change of the same path produced. */
-  Known: 3,
-} as const;
-
 /** The index of each field's track. */
 export const Field = {
   Up: 0,

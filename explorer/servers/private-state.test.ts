@@ -24,7 +24,7 @@ function changes(before: object, after: object, view: PeerView = VIEW): string[]
 describe('private state changes', () => {
   test('lists differing leaves by path', () => {
     expect(changes({ a: { b: [1, 'x'] }, c: true }, { a: { b: [2, 'x'] }, c: false })).toEqual([
-      'state.a.b.0: 1 -> 2',
+      'state.a.b.0: "1" -> "2"',
       'state.c: "true" -> "false"',
     ]);
   });
@@ -46,7 +46,7 @@ describe('private state changes', () => {
       { state: before, known: shownBy(before) },
       { state: after, known: shownBy(after) },
     );
-    expect(told).toEqual([{ path: 'state.votes', before: 1, after: 3 }]);
+    expect(told).toEqual([{ path: 'state.votes', before: '1', after: '3' }]);
     // A field with the same name but another value is shown.
     expect(changes({ term: 'x' }, { term: 'y' })).toEqual(['state.term: "x" -> "y"']);
   });
@@ -73,11 +73,11 @@ describe('private state changes', () => {
     };
     const after = { map: new Map([['k', 2]]), set: new Set([1, 2]), big: 2n, none: 5, nan: NaN };
     expect(changes(before, after)).toEqual([
-      'state.map.k: 1 -> 2',
+      'state.map.k: "1" -> "2"',
       'state.set.2: null -> "true"',
       'state.big: "1n" -> "2n"',
-      'state.none: null -> 5',
-      'state.nan: 1 -> "NaN"',
+      'state.none: null -> "5"',
+      'state.nan: "1" -> "NaN"',
     ]);
   });
 
@@ -85,9 +85,9 @@ describe('private state changes', () => {
     const before = JSON.parse('{"__proto__": 1, "constructor": 1, "hasOwnProperty": 1}') as object;
     const after = JSON.parse('{"__proto__": 2, "constructor": 2, "hasOwnProperty": 2}') as object;
     expect(changes(before, after)).toEqual([
-      'state.__proto__: 1 -> 2',
-      'state.constructor: 1 -> 2',
-      'state.hasOwnProperty: 1 -> 2',
+      'state.__proto__: "1" -> "2"',
+      'state.constructor: "1" -> "2"',
+      'state.hasOwnProperty: "1" -> "2"',
     ]);
   });
 
@@ -109,14 +109,14 @@ describe('private state changes', () => {
       state['self'] = state;
       return state;
     };
-    expect(changes(loop(1), loop(2))).toContain('state.value: 1 -> 2');
+    expect(changes(loop(1), loop(2))).toContain('state.value: "1" -> "2"');
     const throws = Object.defineProperty({}, 'x', {
       enumerable: true,
       get() {
         throw new Error('not for you');
       },
     });
-    expect(changes({ x: 1 }, throws)).toEqual(['state.x: 1 -> "<throws>"']);
+    expect(changes({ x: 1 }, throws)).toEqual(['state.x: "1" -> "<throws>"']);
   });
 
   test('long values are truncated', () => {

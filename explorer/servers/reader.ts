@@ -12,7 +12,6 @@ import {
   resolveReferences,
   decodeSet,
   trackCount,
-  ValueKind,
 } from './fields.ts';
 import { HIDEABLE_FIELDS } from '../../record/hidden-fields.ts';
 
@@ -31,7 +30,8 @@ export class ServerReader {
   private readonly events: Float64Array;
   private readonly tracks: readonly Track[];
   private readonly log: LogReader;
-  private readonly own: PrivateChangeReader;
+  /** Returns the changes of the peer's private state at the moment after this one. */
+  private readonly ownChangesAfter: (moment: number) => ChangeData[];
   private readonly states: TextColumn;
 
   constructor(node: number, size: number, unpacker: Unpacker, entries: EntryTable) {
@@ -43,7 +43,17 @@ export class ServerReader {
       values: unpacker.numbers(),
     }));
     this.log = new LogReader(unpacker, entries);
-    this.own = new PrivateChangeReader(unpacker);
+    this.ownChangesAfter = unpacker.lists(() => {
+      const [paths, values] = [unpacker.texts(), unpacker.texts()];
+      return {
+        at: (i) => ({
+          node,
+          path: paths.at(i)!,
+          before: values.at(2 * i),
+          after: values.at(2 * i + 1),
+        }),
+      };
+    });
     this.states = unpacker.texts();
   }
 
@@ -116,7 +126,7 @@ export class ServerReader {
     }));
     if (more > 0)
       changes.push({ node, path: '', before: null, after: `(and ${more} more changes)` });
-    return [...changes, ...this.own.at(node, moment)];
+    return [...changes, ...this.ownChangesAfter(moment - 1)];
   }
 
   private textOf(number: number): string {
@@ -238,71 +248,5 @@ export class LogReader {
       top = Math.min(top, keep);
     }
     return { snapshotIndex: base, snapshotTerm: this.baseTerms[version]!, entries: list };
-  }
-}
-
-/** Reads the changes of one server's private state (see private-state.ts). */
-class PrivateChangeReader {
-  private readonly firstChange: Uint32Array;
-  private readonly paths: TextColumn;
-  private readonly beforeKinds: Uint8Array;
-  private readonly afterKinds: Uint8Array;
-  /** Integers, or indices into `texts`. */
-  private readonly before: Float64Array;
-  private readonly after: Float64Array;
-  private readonly texts: TextColumn;
-
-  constructor(unpacker: Unpacker) {
-    this.firstChange = toOffsets(unpacker.numbers());
-    this.paths = unpacker.texts();
-    const kinds = unpacker.numbers();
-    const integers = unpacker.numbers();
-    this.texts = unpacker.texts();
-    const count = kinds.length;
-    this.beforeKinds = new Uint8Array(count);
-    this.afterKinds = new Uint8Array(count);
-    this.before = new Float64Array(count);
-    this.after = new Float64Array(count);
-    /** These arrays hold the latest value and the latest integer value of each path. */
-    const newestKinds = new Uint8Array(this.paths.size);
-    const newest = new Float64Array(this.paths.size);
-    const counted = new Float64Array(this.paths.size);
-    let integer = 0;
-    let text = 0;
-    const read = (kind: number, path: number): number => {
-      if (kind === ValueKind.Text) return text++;
-      if (kind !== ValueKind.Integer) return 0;
-      counted[path]! += integers[integer++]!;
-      return counted[path]!;
-    };
-    for (let i = 0; i < count; i++) {
-      const path = this.paths.ids[i]!;
-      const was = kinds[i]! >> 2;
-      const isKnown = was === ValueKind.Known;
-      this.beforeKinds[i] = isKnown ? newestKinds[path]! : was;
-      this.before[i] = isKnown ? newest[path]! : read(was, path);
-      const is = kinds[i]! & 3;
-      newestKinds[path] = this.afterKinds[i] = is;
-      newest[path] = this.after[i] = read(is, path);
-    }
-  }
-
-  /** Returns the changes at `moment`, which is at least 1. `node` is this server's ID. */
-  at(node: number, moment: number): ChangeData[] {
-    const changes: ChangeData[] = [];
-    for (let i = this.firstChange[moment - 1]!; i < this.firstChange[moment]!; i++) {
-      changes.push({
-        node,
-        path: this.paths.at(i)!,
-        before: this.value(this.beforeKinds[i]!, this.before[i]!),
-        after: this.value(this.afterKinds[i]!, this.after[i]!),
-      });
-    }
-    return changes;
-  }
-
-  private value(kind: number, value: number): string | null {
-    if (kind === ValueKind.None) return null;
-    return kind === ValueKind.Integer ? String(value) : this.texts.at(value);
   }
 }

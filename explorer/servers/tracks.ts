@@ -10,13 +10,14 @@ import { describeFiles } from '../../record/files.ts';
 import type { Recording } from '../../record/recording.ts';
 import type { Touch } from '../../record/recorder/run-event.ts';
 import type { Packer } from '../columns/pack.ts';
-import { PrivateChangeColumns, privateChanges, type OwnState } from './private-state.ts';
+import { privateChanges, type OwnState } from './private-state.ts';
 import { LogTrack, type EntryPool } from './log-track.ts';
 import { encodeOptional, encodeSet, trackCount } from './fields.ts';
 import { StateTexts } from './state-texts.ts';
 import { viewedIn } from '../../record/shown/server.ts';
 import { ownStateAt } from '../../record/shown/own-state.ts';
 import { HIDEABLE_FIELDS } from '../../record/hidden-fields.ts';
+import type { TextDifference } from '../../record/diff.ts';
 
 const STATE_LENGTH = 20_000;
 /** A class's state leaves its view once it is large. The page holds a text for each step of that long run. */
@@ -33,7 +34,8 @@ interface Track {
 class ServerTracks<S, M extends PeerMessage> {
   /** The event before each moment, from moment 1 on. */
   readonly events: number[] = [];
-  private readonly own = new PrivateChangeColumns();
+  /** The changes of the peer's private state at each moment, from moment 1 on. */
+  private readonly own: (readonly TextDifference[])[] = [];
   private readonly states = new StateTexts();
   private readonly tracks: readonly Track[];
   private readonly log: LogTrack;
@@ -61,7 +63,7 @@ class ServerTracks<S, M extends PeerMessage> {
     this.events.push(number);
     if (touch.state !== newest.state) this.state = this.ownStateIn(touch);
     this.newest = touch;
-    this.own.add(privateChanges(state, this.state));
+    this.own.push(privateChanges(state, this.state));
     this.note(touch, this.events.length);
   }
 
@@ -77,7 +79,10 @@ class ServerTracks<S, M extends PeerMessage> {
       packer.numbers(values);
     }
     this.log.pack(packer);
-    this.own.pack(packer);
+    const changes = this.own.flat();
+    packer.numbers(this.own.map(({ length }) => length));
+    packer.texts(changes.map(({ path }) => path));
+    packer.texts(changes.flatMap(({ before, after }) => [before, after]));
     this.states.pack(packer);
   }
 
