@@ -87,7 +87,7 @@ export class Outline {
     if (owner && (STATEMENT.test(type) || WITHOUT_CODE.test(type) || OPTIONAL.test(role))) {
       // The word `else` belongs to its branch.
       const from = role === 'IfStatement.alternate' ? holder.consequent!.end : start;
-      this.units.fill({ owner, lines: WITHOUT_CODE.test(type) ? null : [] }, from, end);
+      this.assign({ owner, lines: WITHOUT_CODE.test(type) ? null : [] }, from, end);
     }
     // The brace that closes a `switch` is no code.
     if (type === 'SwitchStatement') this.units[end - 1] = undefined;
@@ -99,6 +99,10 @@ export class Outline {
     }
     if (type === 'Identifier' && !this.targets.has(start)) this.targets.set(start, node.name!);
     this.visitChildren(node, FUNCTION.test(type) ? this.addFunction(node, holder, owner) : owner);
+  }
+
+  private assign(unit: Unit, start: number, end: number): void {
+    this.units.fill(unit, start, end);
   }
 
   private addFunction(node: Node, holder: Node, around?: OutlinedFunction): OutlinedFunction {
@@ -116,7 +120,7 @@ export class Outline {
     for (const line of owner.head) this.executable.add(line);
     // The first character stays with the expression that creates the function.
     this.units[node.start] ??= { owner, lines: null };
-    this.units.fill({ owner, lines: null }, node.start + 1, node.end);
+    this.assign({ owner, lines: null }, node.start + 1, node.end);
     return owner;
   }
 }
