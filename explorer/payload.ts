@@ -57,7 +57,7 @@ export function packRun<S, M extends PeerMessage>(
   annotations: RunAnnotations,
 ): Uint8Array {
   const packer = new Packer();
-  packer.json(buildHeader(recording, annotations));
+  packer.json({ version: PAYLOAD_VERSION, ...buildHeader(recording, annotations) });
   packEvents(packer, recording);
   packMessages(packer, recording);
   const pool = new EntryPool();
@@ -103,7 +103,6 @@ function buildHeader<S, M extends PeerMessage>(
 ): RunHeader {
   const { schedule, peer, size, length, result } = recording;
   return {
-    version: PAYLOAD_VERSION,
     scenario: schedule.scenario,
     seed: formatSeed(schedule.seed),
     seedToken: recording.canResume ? tokenOf(schedule) : undefined,
@@ -130,10 +129,13 @@ function buildHeader<S, M extends PeerMessage>(
 }
 
 /** Returns the first timed event. Decision lists and walks are untimed until their heal phase. */
-export function timedFrom<S, M extends PeerMessage>({ schedule, events }: Recording<S, M>): number {
+export function timedFrom<S, M extends PeerMessage>({
+  schedule,
+  length,
+  healAt,
+}: Recording<S, M>): number {
   if (schedule.decisions === undefined && schedule.walk === undefined) return 0;
-  const heal = events.findIndex(({ name }) => name === 'heal');
-  return heal < 0 ? events.length : heal + 1;
+  return Math.min(length, healAt + 1);
 }
 
 function violationData<S, M extends PeerMessage>({

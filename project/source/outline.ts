@@ -1,7 +1,5 @@
 /** Relates a position in one of the user's files to its function and its statement. */
-import type * as Parser from '@babel/parser';
-import { loadOnDemand } from '../../lib/node/on-demand.ts';
-import { nameOf, type Node as NamedNode } from './functions.ts';
+import { BINDING, FUNCTION, nameOf, parseSource, type Node as NamedNode } from './functions.ts';
 
 interface Node extends NamedNode {
   readonly start: number;
@@ -34,9 +32,6 @@ export interface Position extends Unit {
   readonly isKeyword: boolean;
 }
 
-const FUNCTION =
-  /^(?:Function(?:Declaration|Expression)|ArrowFunctionExpression)$|^(?!TS).*Method$/;
-const BINDING = /^(?:VariableDeclarator|AssignmentExpression)$|Property$/;
 const STATEMENT = /Statement$|^(?:VariableDeclaration|SwitchCase)$/;
 const WITHOUT_CODE = /^(?:BlockStatement|CatchClause|ClassBody)$/;
 const OPTIONAL = /^(?:Conditional\w+\.(?:consequent|alternate)|Logical\w+\.right|Arrow\w+\.body)$/;
@@ -55,15 +50,7 @@ export class Outline {
   constructor(lines: readonly string[]) {
     this.text = lines.join('\n');
     this.units = Array.from({ length: this.text.length });
-    const { program, comments } = (loadOnDemand('@babel/parser') as typeof Parser).parse(
-      this.text,
-      {
-        sourceType: 'unambiguous',
-        errorRecovery: true,
-        attachComment: false,
-        plugins: ['typescript', 'decorators', 'decoratorAutoAccessors'],
-      },
-    );
+    const { program, comments } = parseSource(this.text);
     this.visitChildren(program as unknown as Node, undefined);
     for (const { start, end } of comments ?? []) this.units.fill(undefined, start, end);
     let start = 0;
