@@ -114,6 +114,15 @@ export function resultOr<T, F>(fallback: F, work: () => T): T | F {
   return result instanceof RaftSimError ? fallback : result;
 }
 
+/** Returns the result of `work`, or `fallback` if that throws anything, as the user's code and values may. */
+export function safely<T, F>(fallback: F, work: () => T): T | F {
+  try {
+    return work();
+  } catch {
+    return fallback;
+  }
+}
+
 /** A usage error that names its own place in the user's code, whichever module was loading. */
 export class SetUpError extends RaftSimError {
   constructor(details: ErrorDetails) {
@@ -174,11 +183,7 @@ export function describeValue(value: unknown): string {
 
 /** Like `Array.isArray`, but does not throw on a revoked proxy. */
 function isList(value: unknown): value is readonly unknown[] {
-  try {
-    return Array.isArray(value);
-  } catch {
-    return false;
-  }
+  return safely(false, () => Array.isArray(value));
 }
 
 /** Returns the candidate closest to `word`, if it is close enough for `word` to be a typo. */
@@ -214,9 +219,5 @@ export function asInstance<T>(
   error: unknown,
   type: abstract new (...args: never[]) => T,
 ): T | null {
-  try {
-    return error instanceof type ? error : null;
-  } catch {
-    return null;
-  }
+  return safely(null, () => (error instanceof type ? error : null));
 }

@@ -14,6 +14,7 @@
  * - In the states that a hosted class reports, the names of classes are ignored, because a snapshot may
  *   turn an instance into a plain object.
  */
+import { safely } from '../errors.ts';
 import {
   classesOf,
   classNameOf,
@@ -103,11 +104,7 @@ export function isReadAsJson(value: object, kind = kindOf(value)): boolean {
 }
 
 function jsonTextOf(value: object): string | null {
-  try {
-    return whileReading(() => looseKey((value as Date).toJSON()));
-  } catch {
-    return null;
-  }
+  return safely(null, () => whileReading(() => looseKey((value as Date).toJSON())));
 }
 
 /** Formats any value for a report, without refusing it. */

@@ -6,6 +6,7 @@
  * The evidence is a sample of today's operations, and how the model treats the stored one.
  */
 import type { Service } from '../../contract/index.ts';
+import { safely } from '../../lib/errors.ts';
 import { readingsOf } from '../../lib/values/hidden-content.ts';
 import { inexactPartOf, loadValue, storeValue } from '../../lib/values/stored-value.ts';
 import { stateKey, visibleKey } from '../../lib/values/value-text.ts';
@@ -26,7 +27,7 @@ export function sampleOf(draw: Draw, count: number): { word: number; input: unkn
   // Small words often give the simplest operations, which random ones would miss.
   const words = Array.from({ length: count }, (_, i) => (i < count / 32 ? i : mix32(0, i) >>> 0));
   return words.flatMap((word) => {
-    const input = attempt(() => draw(word), EMPTY_READ);
+    const input = safely(EMPTY_READ, () => draw(word));
     return input === EMPTY_READ ? [] : [{ word, input }];
   });
 }
@@ -53,7 +54,7 @@ export function choiceFor(
 ): Choice {
   const known = choices.get(stored);
   if (known?.service === service) return known.choice;
-  const choice = attempt(() => choose(stored, all, service, draw), 'other');
+  const choice = safely('other' as const, () => choose(stored, all, service, draw));
   choices.set(stored, { service, choice });
   return choice;
 }
@@ -209,13 +210,5 @@ function outcomeOf(
   const { initial } = service;
   const step = (): unknown =>
     service.nextStates?.(initial, copy, undefined, times) ?? service.apply(initial, copy);
-  return attempt(() => visibleKey(step()).text, THROWN);
-}
-
-function attempt<T>(call: () => T, otherwise: T): T {
-  try {
-    return call();
-  } catch {
-    return otherwise;
-  }
+  return safely(THROWN, () => visibleKey(step()).text);
 }

@@ -3,6 +3,7 @@
  * again, for example through a getter or a revoked proxy.
  */
 
+import { safely } from '../../lib/errors.ts';
 import {
   framesOf,
   libraryFolder,
@@ -107,12 +108,4 @@ function isBuiltInRaft(place: string): boolean {
 
 function isError(error: unknown): error is Error {
   return typeof error === 'object' && error !== null && 'message' in error && 'name' in error;
-}
-
-function safely(fallback: string, read: () => string): string {
-  try {
-    return read();
-  } catch {
-    return fallback;
-  }
 }

@@ -2,6 +2,7 @@
  * Reads one level of a user's object for display. The printer, the copier and the debuggers' comparison all
  * see a value through its shape, so they agree on what it holds.
  */
+import { safely } from '../../errors.ts';
 import { bytesOf, isObject, kindOf, tagOf, type Part } from '../values.ts';
 
 /** Says how much of the user's code a display may run. By default it runs only the traps of a proxy. */
@@ -88,7 +89,7 @@ function read(value: object, reader: Reader): Shape {
   // The fields of a library's collection depend on how it was built.
   if (reader.callsToJson?.(value) === true)
     parts = [
-      ['toJSON', attempt(() => (value as Date).toJSON())],
+      ['toJSON', safely(THROWS, () => (value as Date).toJSON())],
       ...(Symbol.iterator in value ? [] : parts),
     ];
   // Such an instance keeps its content where nothing can read it, as a WeakMap does.
@@ -146,7 +147,7 @@ function collectionShape(
       ? Map.prototype.entries.call(collection)
       : Set.prototype.entries.call(collection);
   // A proxy of a Map, or an imitation, can list its items only with its own code.
-  const isImitated = attempt(entries) instanceof Shape;
+  const isImitated = safely(THROWS, entries) instanceof Shape;
   if (isImitated && reader.callsGetters !== true) return leaf(`${kind}{…}`);
   const imitated = isImitated && [...(collection as Map<unknown, unknown>).entries()];
   if (kind === 'Set' && reader.listsSets === true) {
@@ -162,19 +163,11 @@ function collectionShape(
 
 function memberOf(owner: object, key: PropertyKey, { callsGetters }: Reader): unknown {
   if (callsGetters === true && typeof key !== 'symbol')
-    return attempt(() => Reflect.get(owner, key));
+    return safely(THROWS, () => Reflect.get(owner, key));
   const found = Object.getOwnPropertyDescriptor(owner, key);
   // Hosts and libraries keep their machinery under symbols.
   if (typeof key === 'symbol' && isObject(found?.value)) return leaf('…');
   return found?.get === undefined ? found?.value : GETTER;
-}
-
-function attempt(call: () => unknown): unknown {
-  try {
-    return call();
-  } catch {
-    return THROWS;
-  }
 }
 
 function inherited(value: unknown, key: PropertyKey): PropertyDescriptor | undefined {
