@@ -2,13 +2,14 @@
  * Adds a counter to each block of the user's code in a bundle. V8's own block coverage would slow the
  * simulator as well, and could not be shared with c8 or a test runner.
  */
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, relative, resolve, sep } from 'node:path';
 import type * as Codec from '@jridgewell/sourcemap-codec';
+import { countBelow } from '../../arrays.ts';
 import type { CountedCode } from '../code-counters.ts';
 import { decodeSource } from '../../source-locations.ts';
+import { shortDigest } from '../digest.ts';
 import { BlockFinder, type Origin } from './blocks.ts';
 import {
   isUnreadable,
@@ -125,7 +126,7 @@ function withCounters(bundle: CountableBundle, frame: Frame): CountedBundle {
   const outline = blocks
     .filter(({ kind }) => kind !== 'implicit')
     .map(({ kind, name, file, lines }) => [kind, name, basename(file), lines]);
-  const id = createHash('sha256').update(JSON.stringify(outline)).digest('hex').slice(0, 16);
+  const id = shortDigest(JSON.stringify(outline));
 
   const [before, after] = frame(id, blocks.length);
   const all = [{ offset: program.body[0]?.start ?? end, code: before }, ...insertions]
@@ -185,13 +186,8 @@ type PositionOf = (offset: number) => readonly [row: number, column: number];
 function positionsIn(text: string): PositionOf {
   const starts = [0, ...Array.from(text.matchAll(LINE_END), (each) => each.index + each[0].length)];
   return (offset) => {
-    let [low, high] = [0, starts.length];
-    while (high - low > 1) {
-      const middle = (low + high) >> 1;
-      if (starts[middle]! <= offset) low = middle;
-      else high = middle;
-    }
-    return [low, offset - starts[low]!];
+    const row = countBelow(starts, offset + 1) - 1;
+    return [row, offset - starts[row]!];
   };
 }
 

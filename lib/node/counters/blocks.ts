@@ -1,7 +1,7 @@
 /** Divides the functions of a bundle into blocks, and says where the counter of each belongs. */
 import type { AnyNode, Function as FunctionNode, Node, Program } from 'acorn';
 import { COUNTERS, type CodeBlock } from '../code-counters.ts';
-import { calls, type Insertion } from './syntax.ts';
+import { calls, childrenOf, type Insertion } from './syntax.ts';
 
 /** A place in one of the user's files. The line counts from 1. */
 export interface Origin {
@@ -79,8 +79,9 @@ export class BlockFinder {
     } else if (node.type === 'SwitchCase') {
       this.body(node.consequent, node, () => this.arm(holder, node, block));
     } else if (node.type === 'CatchClause' || /^(?:For|While)/.test(node.type)) {
-      this.children(node, block, 'body');
-      this.branch((node as { body: AnyNode }).body, node, block);
+      const { body } = node as { body: AnyNode };
+      this.children(node, block, body);
+      this.branch(body, node, block);
     } else if (node.type === 'ConditionalExpression') {
       this.decide(node);
       this.visit(node.test, node, block);
@@ -93,20 +94,14 @@ export class BlockFinder {
     } else if (!calls(node, '__export')) this.children(node, block);
   }
 
-  private children(node: AnyNode, block: number, skipped = ''): void {
-    for (const field in node) {
-      const value = Reflect.get(node, field) as AnyNode | (AnyNode | null)[] | null;
-      if (typeof value !== 'object' || value === null || field === skipped) continue;
-      for (const child of Array.isArray(value) ? value : [value]) {
-        if (child?.type !== undefined) this.visit(child, node, block);
-      }
-    }
+  private children(node: AnyNode, block: number, skipped?: AnyNode): void {
+    for (const child of childrenOf(node)) if (child !== skipped) this.visit(child, node, block);
   }
 
   private function(node: FunctionNode & AnyNode, holder: AnyNode, parent: number): void {
     const { body } = node;
     const { waits } = this;
-    this.children(node, parent, 'body');
+    this.children(node, parent, body);
     const named = nameNodeOf(node, holder);
     const name = named === null ? undefined : (Reflect.get(named, 'name') as string | undefined);
     const text = named?.type === 'Literal' ? String(named.value) : name;
