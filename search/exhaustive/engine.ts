@@ -42,9 +42,8 @@ export class Engine<S, M extends PeerMessage> {
   /** Throws what the peer's `init` throws. */
   constructor(peer: Peer<S, M>, given: SimulationConfig, options: SearchOptions) {
     const config = endless(given);
-    const { invariants } = options;
     // States share their parts, so a peer that changed one would corrupt the search.
-    const start = { peer, config, faults: [], seed: SEED, invariants, strict: true };
+    const start = { peer, config, faults: [], seed: SEED, strict: true };
     // Boot the servers once, so that an error in `init` is thrown here.
     const order = (world: World<S, M>): Scheduler => new OneMove(world);
     void new Simulation<S, M>({ ...start, order });
@@ -208,9 +207,7 @@ export class Engine<S, M extends PeerMessage> {
 }
 
 function without(numbers: readonly number[], number: number): number[] {
-  const copy = numbers.slice();
-  copy.splice(copy.indexOf(number), 1);
-  return copy;
+  return numbers.toSpliced(numbers.indexOf(number), 1);
 }
 
 function withNumber(numbers: readonly number[], number: number): readonly number[] {

@@ -1,6 +1,5 @@
 /** The bounds and options of an exhaustive search. */
 import { MAX_TIME_US, CALM_CONFIG, type SimulationConfig } from '../../sim/schedule/config.ts';
-import type { Invariant } from '../../sim/check/invariant.ts';
 
 export interface SearchOptions {
   /** The maximum number of decisions in a path, at least 1. */
@@ -29,8 +28,6 @@ export interface SearchOptions {
    * ids.
    */
   readonly interchangeable?: boolean | undefined;
-  /** The invariants to check. Default: those that the configuration enables. */
-  readonly invariants?: readonly Invariant[] | undefined;
 }
 
 /**

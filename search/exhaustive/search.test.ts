@@ -5,7 +5,6 @@ import { doubleVote } from '../../scenarios/bugs/votes.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { parseSeed, Sequence } from '../../sim/random/choose.ts';
 import { RaftSimError } from '../../lib/errors.ts';
-import { endToEndInvariants } from '../../sim/check/invariants/index.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { Engine } from './engine.ts';
@@ -27,9 +26,11 @@ function search(
   peers: number,
   options: Partial<SearchOptions> = {},
   world: Parameters<typeof plainConfig>[1] = {},
+  checks?: 'end-to-end',
 ): SearchResult {
+  const config = { ...plainConfig(peers, world), checks };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a search needs no more than a peer
-  return searchExhaustively(peer as Peer, plainConfig(peers, world), { ...BOUNDS, ...options });
+  return searchExhaustively(peer as Peer, config, { ...BOUNDS, ...options });
 }
 
 describe('a correct core', () => {
@@ -77,8 +78,7 @@ describe('double votes', () => {
   });
 
   nightlyTest('lead to two leaders in no fewer steps than the shrinker finds', () => {
-    const invariants = endToEndInvariants;
-    const found = [2, 3].map((peers) => search(doubleVote, peers, { invariants }));
+    const found = [2, 3].map((peers) => search(doubleVote, peers, {}, {}, 'end-to-end'));
     expect(found.map(({ violation }) => violation?.property)).toEqual([
       'Election Safety',
       'Election Safety',
@@ -105,9 +105,9 @@ nightlyTest('the search is deterministic', () => {
 });
 
 nightlyTest('untouched servers are interchangeable', () => {
-  for (const options of [{}, { invariants: endToEndInvariants }]) {
-    const all = search(doubleVote, 3, { ...options, interchangeable: false });
-    const some = search(doubleVote, 3, options);
+  for (const checks of [undefined, 'end-to-end'] as const) {
+    const all = search(doubleVote, 3, { interchangeable: false }, {}, checks);
+    const some = search(doubleVote, 3, {}, {}, checks);
     expect(some.schedule?.decisions?.length).toBe(all.schedule?.decisions?.length);
     expect(some.violation?.property).toBe(all.violation?.property);
     expect(some.states).toBeLessThan(all.states);
@@ -146,7 +146,7 @@ describe('merged states', () => {
     const engine = new Engine(peer, config, options);
     const messageAt = (number: number) => engine.messages.at(number);
     const outcomeOf = (path: readonly Move[]): unknown => {
-      const schedule = scheduleOf(peer, config, path, messageAt, {});
+      const schedule = scheduleOf(peer, config, path, messageAt);
       const { violation, inapplicable, committed } = runSchedule(peer, schedule);
       return { violation, inapplicable, committed };
     };

@@ -185,13 +185,11 @@ export class ExhaustiveSearch<S, M extends PeerMessage> {
   }
 
   private reportViolation(path: readonly Move[], violation: Violation): void {
-    const { peer, config, options, engine, scenario } = this;
+    const { peer, config, engine, scenario } = this;
     this.end('violation', this.depth);
     const messageAt = (number: number): InFlightMessage<M> => engine.messages.at(number);
-    const schedule = scheduleOf(peer, config, path, messageAt, options, scenario);
-    const { invariants } = options;
-    const chosen = invariants === undefined ? {} : { invariants };
-    const { verdict, violation: again } = runSchedule(peer, schedule, { ...chosen, strict: true });
+    const schedule = scheduleOf(peer, config, path, messageAt, scenario);
+    const { verdict, violation: again } = runSchedule(peer, schedule, { strict: true });
     if (again === null || again.property !== violation.property) {
       throw new Error(`a search found ${violation.message} where a run gives ${verdict}`);
     }
@@ -224,7 +222,6 @@ export function scheduleOf<S, M extends PeerMessage>(
   config: SimulationConfig,
   path: readonly Move[],
   messageAt: (number: number) => InFlightMessage<M>,
-  { invariants }: Pick<SearchOptions, 'invariants'>,
   scenario = peer.name,
 ): Schedule {
   const decisions: Decision[] = [];
@@ -235,14 +232,11 @@ export function scheduleOf<S, M extends PeerMessage>(
       continue;
     }
     // Short runs are cheap, so replay the prefix to find each message.
-    const prefix = simulate<S, M>({
-      peer,
-      invariants,
-      ...withDecisions(world, decisions, false),
-    });
+    const prefix = simulate<S, M>({ peer, ...withDecisions(world, decisions, false) });
     prefix.run();
-    const { from, to, ...travelling } = messageAt(move.message);
-    const wanted = messageText({ from, to, ...travelling });
+    const travelling = messageAt(move.message);
+    const { from, to } = travelling;
+    const wanted = messageText(travelling);
     const inFlight = prefix.network.connections?.inFlight;
     const isMeant = (each: Sent): boolean =>
       inFlight === undefined
