@@ -6,6 +6,7 @@ import { describeValue, RaftSimError } from '../../../lib/errors.ts';
 import { bootstrapProblem, membersProblem } from '../bootstrap.ts';
 import { lostProblem } from '../lost-for-good.ts';
 import { formatPath } from './checked-json.ts';
+import { fieldOf } from './errors.ts';
 import type { RawScheduleFile } from './schema.ts';
 
 type Config = RawScheduleFile['config'];
@@ -40,34 +41,20 @@ export function checkOutcome(
   checkExpectation(expect, peers, checkIn(source));
 }
 
+/** The ranges of a configuration. Each has the fields `NAMEMinUs` and `NAMEMaxUs` in its part. */
+const RANGES = [
+  ['raft', 'electionTimeout'],
+  ['network', 'latency'],
+  ['disk', 'write'],
+  ['service', 'apply'],
+  ['clients', 'think'],
+] as const;
+
 function checkConfig(config: Config, check: Check): void {
-  const ranges: readonly (readonly [
-    group: string,
-    low: string,
-    min: number,
-    high: string,
-    max: number,
-  ])[] = [
-    [
-      'raft',
-      'electionTimeoutMinUs',
-      config.raft.electionTimeoutMinUs,
-      'electionTimeoutMaxUs',
-      config.raft.electionTimeoutMaxUs,
-    ],
-    [
-      'network',
-      'latencyMinUs',
-      config.network.latencyMinUs,
-      'latencyMaxUs',
-      config.network.latencyMaxUs,
-    ],
-    ['disk', 'writeMinUs', config.disk.writeMinUs, 'writeMaxUs', config.disk.writeMaxUs],
-    ['service', 'applyMinUs', config.service.applyMinUs, 'applyMaxUs', config.service.applyMaxUs],
-    ['clients', 'thinkMinUs', config.clients.thinkMinUs, 'thinkMaxUs', config.clients.thinkMaxUs],
-  ];
-  for (const [group, low, min, high, max] of ranges) {
-    check(min <= max, ['config', group, high], max, `${min} or more, which is ${low}`);
+  for (const [part, name] of RANGES) {
+    const [low, high] = [`${name}MinUs`, `${name}MaxUs`];
+    const [min, max] = [Number(fieldOf(config[part], low)), Number(fieldOf(config[part], high))];
+    check(min <= max, ['config', part, high], max, `${min} or more, which is ${low}`);
   }
   const rates = config.clocks.ratePpm;
   check(

@@ -1,17 +1,19 @@
 /** Turns schema failures into readable errors, and checks the format header of a file. */
-import type { ZodType } from 'zod';
+import type { core, ZodType } from 'zod';
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
 import { formatPath } from './checked-json.ts';
-import type { scheduleFileSchema } from './schema.ts';
 
-type Issue = NonNullable<
-  ReturnType<typeof scheduleFileSchema.safeParse>['error']
->['issues'][number];
+type Issue = core.$ZodIssue;
 
-/** Returns what `schema` makes of the contents of the file `source`. Throws RaftSimError E_SCHEMA. */
-export function parseWith<T>(schema: ZodType<T>, parsed: unknown, source: string): T {
+/** Returns what `schema` makes of `parsed`, which lies at the path `at` of the file `source`. Throws RaftSimError E_SCHEMA. */
+export function parseWith<T>(
+  schema: ZodType<T>,
+  parsed: unknown,
+  source: string,
+  at: readonly PropertyKey[] = [],
+): T {
   const result = schema.safeParse(parsed, { jitless: true });
-  if (!result.success) throw schemaError(parsed, result.error.issues, source);
+  if (!result.success) throw schemaError(parsed, result.error.issues, source, at);
   return result.data;
 }
 
@@ -23,6 +25,7 @@ export function schemaError(
   parsed: unknown,
   issues: readonly Issue[],
   source: string,
+  at: readonly PropertyKey[] = [],
 ): RaftSimError {
   const first = issues[0]!;
   const issue = issues.find((each) => each.code === 'unrecognized_keys') ?? first;
@@ -35,7 +38,7 @@ export function schemaError(
       .map((each) => String(each.path.at(-1)));
     return new RaftSimError('E_SCHEMA', {
       source,
-      path: formatPath([...issue.path, key]),
+      path: formatPath([...at, ...issue.path, key]),
       found: 'an unknown field',
       expected: 'only fields that the format defines',
       hint: didYouMean(key, missing),
@@ -45,7 +48,7 @@ export function schemaError(
   for (const step of issue.path) value = fieldOf(value, step);
   return new RaftSimError('E_SCHEMA', {
     source,
-    path: formatPath(issue.path),
+    path: formatPath([...at, ...issue.path]),
     found: describeValue(value),
     expected: expectedBy(issue),
   });
@@ -58,7 +61,7 @@ function expectedBy(issue: Issue): string {
   if (issue.code === 'too_small') return `a list of ${issue.minimum}`;
   if (issue.code === 'too_big') return `a list of ${issue.maximum}`;
   if (issue.code === 'invalid_key') return issue.issues[0]?.message ?? 'another name';
-  if ('options' in issue) return `one of ${issue.options!.join(', ')}`;
+  if ('options' in issue) return `one of ${issue.options.join(', ')}`;
   // Custom validators put the expected value in their message.
   return issue.message;
 }
