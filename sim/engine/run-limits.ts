@@ -45,10 +45,6 @@ export class RunLimits {
   }
 
   clone(): RunLimits {
-    const copy = new RunLimits(this.config);
-    copy.reached = this.reached;
-    copy.instantUs = this.instantUs;
-    copy.instantEvents = this.instantEvents;
-    return copy;
+    return Object.assign(new RunLimits(this.config), this);
   }
 }

@@ -38,10 +38,7 @@ export class TraceHash {
   }
 
   clone(): TraceHash {
-    const copy = new TraceHash();
-    copy.a = this.a;
-    copy.b = this.b;
-    return copy;
+    return Object.assign(new TraceHash(), this);
   }
 }
 

@@ -148,23 +148,7 @@ export class Client {
   }
 
   clone(): Client {
-    const copy = new Client(this.number);
-    copy.command = this.command;
-    copy.sequence = this.sequence;
-    copy.reads = this.reads;
-    copy.shown = this.shown;
-    copy.waiting = this.waiting;
-    copy.target = this.target;
-    copy.index = this.index;
-    copy.hints = this.hints;
-    copy.replies = new Map(this.replies);
-    copy.plan = this.plan;
-    copy.draws = this.draws;
-    copy.answered = this.answered;
-    copy.stopped = this.stopped;
-    copy.paceUs = this.paceUs;
-    copy.asks = this.asks;
-    return copy;
+    return Object.assign(new Client(this.number), this, { replies: new Map(this.replies) });
   }
 }
 

@@ -188,11 +188,7 @@ export class Cycle {
   }
 
   clone(dice: Dice, delays: Delays, actions: Actions): Cycle {
-    const copy = new Cycle(dice, delays, actions);
-    copy.episode = this.episode;
-    copy.waited = this.waited;
-    copy.burstTerm = this.burstTerm;
-    return copy;
+    return Object.assign(new Cycle(dice, delays, actions), this, { dice, delays, actions });
   }
 }
 
