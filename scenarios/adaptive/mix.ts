@@ -3,7 +3,6 @@
  * `bench/mix/main.ts` fits the first two to the known bugs; see bench/README.md.
  */
 import { Sequence, type Seed } from '../../sim/random/choose.ts';
-import type { Extra } from '../../sim/schedule/config.ts';
 
 /** The weights of clusters of 1, 2, 3, ... servers. Most bugs need only three, and a small cluster needs fewer events. */
 export const SIZE_WEIGHTS = [2, 5, 64, 14, 13, 1, 1] as const;
@@ -55,18 +54,10 @@ export const MIX = {
 
 export type KindName = keyof typeof MIX;
 
-export type Addition =
-  | Extra
-  | 'long tail'
-  | 'aimed disk faults'
-  | 'partial heal'
-  | 'connections'
-  | 'gradual script'
-  | 'missed removal'
-  | 'missed promotion';
+export type Addition = keyof typeof ADDITION_PPM;
 
 /** The share of the suitable runs that has each addition. Each is absent from some, because some bugs show only without it. */
-export const ADDITION_PPM: Readonly<Record<Addition, number>> = {
+export const ADDITION_PPM = {
   'late-replies': 750_000,
   'early-read': 500_000,
   'unheard-follower': 500_000,
@@ -81,7 +72,7 @@ export const ADDITION_PPM: Readonly<Record<Addition, number>> = {
   'gradual script': 500_000,
   'missed removal': 750_000,
   'missed promotion': 300_000,
-};
+} as const;
 
 export function hasAddition(seed: Seed, addition: Addition): boolean {
   return new Sequence(seed, `addition ${addition}`).chance(ADDITION_PPM[addition]);

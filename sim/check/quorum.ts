@@ -57,7 +57,10 @@ export function hasVote({ id, configuration }: Pick<NodeFacts, 'id' | 'configura
 
 /** Whether two configurations give every server the same role. */
 export function isSameConfiguration(a: Configuration, b: Configuration): boolean {
-  return (['voters', 'outgoing', 'learners'] as const).every(
-    (role) => a[role].length === b[role].length && a[role].every((id) => b[role].includes(id)),
-  );
+  const roles = ['voters', 'outgoing', 'learners'] as const;
+  return roles.every((role) => areSameServers(a[role], b[role]));
+}
+
+export function areSameServers(a: readonly PeerId[], b: readonly PeerId[]): boolean {
+  return a.length === b.length && a.every((id) => b.includes(id));
 }
