@@ -64,15 +64,12 @@ export function weakestMajority(
   const party = by === node ? [node] : [node, by];
   const others = nodes
     .filter(({ id, up }) => voters.includes(id) && up && !party.includes(id))
-    .map(({ id, view: { term, log } }) => ({ id, known: [term, log.lastTerm, log.lastIndex] }))
-    .sort((a, b) => comparison(a.known, b.known) || a.id - b.id);
+    .sort(
+      ({ view: a }, { view: b }) =>
+        a.term - b.term || a.log.lastTerm - b.log.lastTerm || a.log.lastIndex - b.log.lastIndex,
+    );
   const missing =
     Math.floor(voters.length / 2) + 1 - party.filter((id) => voters.includes(id)).length;
   if (others.length < missing) return [];
   return [...party, ...others.slice(0, Math.max(0, missing)).map(({ id }) => id)];
-}
-
-function comparison(a: readonly number[], b: readonly number[]): number {
-  const at = a.findIndex((value, i) => value !== b[i]);
-  return at < 0 ? 0 : a[at]! - b[at]!;
 }

@@ -10,15 +10,12 @@ import { withDecisions } from '../../sim/to-decisions.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import { CheckCounter } from '../../sim/check-counter.ts';
 import { addCheckCounts, type CheckCounts } from '../../sim/check/invariants/catalogue.ts';
-import {
-  checkLiveness,
-  livenessAfterHeal,
-  recoveryProgress,
-} from '../../sim/check/liveness/liveness.ts';
+import { livenessAfterHeal } from '../../sim/check/liveness/liveness.ts';
 import { withTripwires } from '../../sim/peer/purity-guard.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
+import { hasRecovered } from '../shrink/early-cut.ts';
 import {
   continuationsFor,
   weakestMajority,
@@ -205,13 +202,7 @@ export class CrashTrials<S, M extends PeerMessage> {
     const { simulation } = this;
     while (!simulation.ended) {
       simulation.runTo(simulation.position + RECOVERY_CHECK_INTERVAL);
-      const { probeIndex } = simulation.host.services;
-      if (probeIndex === 0) continue;
-      const { nowUs } = simulation;
-      const progress = recoveryProgress(simulation);
-      if (checkLiveness(simulation, probeIndex, progress, nowUs, nowUs).verdict === 'recovered') {
-        return simulation.liveness === null;
-      }
+      if (hasRecovered(simulation)) return simulation.liveness === null;
     }
     return false;
   }

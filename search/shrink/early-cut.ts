@@ -6,7 +6,7 @@
  * - It has probably failed if it fails in a preview, in which the checks wait only briefly.
  */
 import type { Peer } from '../../contract/peer.ts';
-import { checkLiveness, recoveryProgress } from '../../sim/check/liveness/liveness.ts';
+import { recoveryProgress, whatIsMissing } from '../../sim/check/liveness/liveness.ts';
 import type { Violation } from '../../sim/check/violation.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import type { SimulationConfig } from '../../sim/schedule/config.ts';
@@ -68,9 +68,9 @@ export function runWithin(simulation: Simulation, cut: Cut): number {
   return reached;
 }
 
-function hasRecovered(simulation: Simulation): boolean {
+/** Whether the cluster has a leader, and every member has applied the probe's command. */
+export function hasRecovered(simulation: Simulation): boolean {
   const { probeIndex } = simulation.host.services;
   if (probeIndex === 0) return false;
-  const progress = recoveryProgress(simulation);
-  return checkLiveness(simulation, probeIndex, progress, 0, -Infinity).verdict === 'recovered';
+  return whatIsMissing(simulation, probeIndex, recoveryProgress(simulation), 0) === null;
 }

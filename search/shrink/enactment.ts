@@ -6,15 +6,17 @@
 import type { MessageMeaning, TimerMeaning } from '../../contract/index.ts';
 import { NONE, type Peer, type PeerId, type PeerMessage, type Us } from '../../contract/peer.ts';
 import { isUpToDate } from '../../record/cause/steps.ts';
+import { newestLeader } from '../../sim/check/liveness/liveness.ts';
 import { isQuorum } from '../../sim/check/quorum.ts';
 import type { Violation } from '../../sim/check/violation.ts';
+import { serverIds } from '../../sim/schedule/bootstrap.ts';
 import { decisionNode, withoutTime, type Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import type { Sent } from '../../sim/scheduler/decisions/message-pool.ts';
 import { leaseBefore } from '../../sim/scheduler/leases.ts';
 import type { World } from '../../sim/world/world.ts';
 import { runScript, ScriptedScheduler, type Script } from '../scripted-scheduler.ts';
-import { newestLeader, type Goal } from './outline.ts';
+import type { Goal } from './outline.ts';
 
 /** The most timeouts for one election, and the most round trips for one follower. */
 const MAX_CAMPAIGNS = 5;
@@ -80,7 +82,7 @@ class Actor<S, M extends PeerMessage> extends ScriptedScheduler<S, M> {
 
   private get leader(): PeerId {
     const { nodes, size } = this.world;
-    return newestLeader(size, (id) => (nodes[id]!.up ? nodes[id]!.view : null));
+    return newestLeader(serverIds(size), (id) => (nodes[id]!.up ? nodes[id]!.view : null));
   }
 
   private leads(id: PeerId): boolean {

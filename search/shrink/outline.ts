@@ -8,6 +8,7 @@ import { asksToRead } from '../../record/cause/reads.ts';
 import { actionsOf, endOf, requestIn, Steps, type ServerStep } from '../../record/cause/steps.ts';
 import { stepEvents } from '../../record/counterexample/settle.ts';
 import type { Recording } from '../../record/recording.ts';
+import { newestLeader } from '../../sim/check/liveness/liveness.ts';
 import { serverIds } from '../../sim/schedule/bootstrap.ts';
 import { decisionNode, type Decision } from '../../sim/schedule/decision.ts';
 import { renameOne } from './rename.ts';
@@ -90,7 +91,8 @@ export function outlineOf(recording: Recording, inRounds = false): Goal[] {
     ...goal,
     node,
     asLeader:
-      goal.do !== 'elect' && node === newestLeader(size, (id) => recording.viewAt(id, event)),
+      goal.do !== 'elect' &&
+      node === newestLeader(serverIds(size), (id) => recording.viewAt(id, event)),
     afterUs: events[event]!.timeUs - (events[placed[at - 1]?.event ?? -1]?.timeUs ?? 0),
   }));
 }
@@ -135,19 +137,6 @@ function achievement(
   if (!isFromLeader(meaning)) return undefined;
   if (endOf(after.log) !== endOf(before.log)) return { do: 'replicate', other: node };
   return commits ? { do: 'announce', other: node } : undefined;
-}
-
-/** Returns the running leader of the highest term, or NONE. `viewOf` is null for a server that is down. */
-export function newestLeader(
-  size: number,
-  viewOf: (id: PeerId) => { readonly role: string; readonly term: number } | null,
-): PeerId {
-  let [leader, term] = [NONE, -1];
-  for (let id = 1; id <= size; id++) {
-    const view = viewOf(id);
-    if (view?.role === 'leader' && view.term > term) [leader, term] = [id, view.term];
-  }
-  return leader;
 }
 
 /** Renames the servers of a goal. Returns undefined if nothing is left of it. */

@@ -1,7 +1,9 @@
 /** Chooses who takes part in a macro, and composes the short exchanges that macros consist of. */
 import type { PeerId, PeerMessage } from '../../../contract/peer.ts';
+import { newestLeader } from '../../../sim/check/liveness/liveness.ts';
 import { threshold } from '../../../sim/random/choose.ts';
 import { electorateOf } from '../../../sim/check/quorum.ts';
+import { serverIds } from '../../../sim/schedule/bootstrap.ts';
 import type { Dice } from '../../../sim/scheduler/walk/dice.ts';
 import type { Moves } from '../../../sim/scheduler/walk/moves.ts';
 import { removeAt } from '../../../lib/arrays.ts';
@@ -72,13 +74,8 @@ export class Director<S = unknown, M extends PeerMessage = PeerMessage> {
 
   /** The leader of the highest term; 0 if there is none. */
   newestLeader(): PeerId {
-    let newest = 0;
-    for (let id = 1; id <= this.moves.size; id++) {
-      const { up, view } = this.moves.node(id);
-      if (!up || view.role !== 'leader') continue;
-      if (newest === 0 || view.term > this.moves.node(newest).view.term) newest = id;
-    }
-    return newest;
+    const { nodes, size } = this.moves.world;
+    return newestLeader(serverIds(size), (id) => (nodes[id]!.up ? nodes[id]!.view : null));
   }
 
   /** A leader that does not know of its successor; 0 if there is none. */

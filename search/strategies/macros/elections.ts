@@ -176,9 +176,7 @@ function learnTerm(candidate: PeerId, at: PeerId): Step[] {
   return [
     { do: 'timeout', at },
     { do: 'settle', at },
-    { do: 'deliverNewest', from: at, to: candidate },
-    { do: 'settle', at: candidate },
-    { do: 'deliverNewest', from: candidate, to: at },
+    ...exchange(at, [candidate]),
     { do: 'settle', at },
   ];
 }
