@@ -1,5 +1,6 @@
 /** Arranges the cells of a catalogue into the tables that coverage reports print. */
 import type { Role } from '../../contract/peer.ts';
+import { groupsOf } from '../../lib/arrays.ts';
 import {
   LOG_RELATIONS,
   type Catalogue,
@@ -24,32 +25,12 @@ export interface Matrix {
   readonly others: readonly MatrixRow[];
 }
 
-export function matrixOf(catalogue: Catalogue): Matrix {
-  const { kinds, terms, timers, cells } = catalogue;
-  const messages = kinds.flatMap((event, kind) =>
-    terms.map((term, t): MatrixRow => ({
-      event,
-      term,
-      cells: ROLES.flatMap((_, role) =>
-        LOG_RELATIONS.map((__, log) => cells[catalogue.ofMessage(kind, role, t, log)]!),
-      ),
-    })),
+export function matrixOf({ cells }: Catalogue): Matrix {
+  const rows = groupsOf(cells, ({ event, term, log }) => `${event} ${term} ${log === null}`).map(
+    (row): MatrixRow => ({ event: row[0]!.event, term: row[0]!.term, cells: row }),
   );
-  const row = (event: string, counter: (role: number) => number): MatrixRow => ({
-    event,
-    term: null,
-    cells: ROLES.map((_, role) => cells[counter(role)]!),
-  });
-  // If the peer is not known to be a Raft, all its timers share one row.
-  const timerRows = timers.length === 0 ? [null] : timers;
-  const others = [
-    ...timerRows.map((meaning) =>
-      row(meaning === null ? 'timer' : `${meaning} timer`, (role) =>
-        catalogue.ofTimer(meaning, role),
-      ),
-    ),
-    ...catalogue.others.map((name, place) => row(name, (role) => catalogue.ofOther(place, role))),
-  ];
+  const messages = rows.filter((row) => row.cells[0]!.log !== null);
+  const others = rows.filter((row) => row.cells[0]!.log === null);
   const columns = ROLES.flatMap((role) => LOG_RELATIONS.map((log) => ({ role, log })));
   return { columns, messages, others };
 }
