@@ -48,12 +48,7 @@ function write(value: unknown, ofPeer: boolean): string {
 const texts = new WeakMap<object, string>();
 
 function writeCached(value: object): string {
-  let text = texts.get(value);
-  if (text === undefined) {
-    text = writeObject(value, true);
-    texts.set(value, text);
-  }
-  return text;
+  return texts.getOrInsertComputed(value, () => writeObject(value, true));
 }
 
 function writeObject(value: object, ofPeer: boolean): string {

@@ -73,14 +73,9 @@ const KINDS = new WeakMap<readonly number[], Uint8Array>();
 
 /** Returns a lookup table in which each index into MOVE_KINDS appears as often as its weight. */
 function kindsOf(weights: readonly number[]): Uint8Array {
-  let kinds = KINDS.get(weights);
-  if (kinds === undefined) {
-    kinds = Uint8Array.from(
-      weights.flatMap((weight, kind) => Array.from({ length: weight }, () => kind)),
-    );
-    KINDS.set(weights, kinds);
-  }
-  return kinds;
+  return KINDS.getOrInsertComputed(weights, () =>
+    Uint8Array.from(weights.flatMap((weight, kind) => Array.from({ length: weight }, () => kind))),
+  );
 }
 
 function numberOf(kind: MoveKind): number {

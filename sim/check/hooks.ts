@@ -66,13 +66,12 @@ const hookCache = new WeakMap<readonly Invariant[], HooksByName>();
 
 /** Returns the hooks of `invariants`, grouped by hook name. Throws as `checkHooks` does. */
 export function indexHooks(invariants: readonly Invariant[]): HooksByName {
-  let hooks = hookCache.get(invariants);
-  if (hooks === undefined) {
+  return hookCache.getOrInsertComputed(invariants, () => {
     for (const each of invariants) if (!builtIn.has(each)) checkHooks(each, 'invariants');
     const named = Object.fromEntries(
       HOOK_NAMES.map((name) => [name, hooksNamed(invariants, name)]),
     ) as unknown as NamedHooks;
-    hooks = {
+    return {
       ...named,
       onStepWith: Array.from({ length: CHANGE_MASKS }, (_, changes) =>
         named.onStep.filter(({ at }) => isConcerned(invariants[at]!, changes)),
@@ -81,9 +80,7 @@ export function indexHooks(invariants: readonly Invariant[]): HooksByName {
         HOOK_NAMES.flatMap((name) => (invariant[name] === undefined ? [] : counterOf(name, at))),
       ),
     };
-    hookCache.set(invariants, hooks);
-  }
-  return hooks;
+  });
 }
 
 /**

@@ -18,14 +18,11 @@ const known = new WeakMap<Kinds['meanings'], readonly boolean[]>();
 
 /** Returns, by the number of a declared kind, whether only a leader sends it. */
 export function leaderKindsOf({ messageKinds, meanings }: Kinds): readonly boolean[] {
-  let kinds = known.get(meanings);
-  if (kinds === undefined) {
-    kinds = meanings.map((meaning, kind) =>
+  return known.getOrInsertComputed(meanings, () =>
+    meanings.map((meaning, kind) =>
       meaning === null
         ? isTimeoutNow(messageKinds[kind]!)
         : meaning === 'append' || meaning === 'heartbeat' || meaning === 'snapshot',
-    );
-    known.set(meanings, kinds);
-  }
-  return kinds;
+    ),
+  );
 }

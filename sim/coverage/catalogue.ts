@@ -156,16 +156,12 @@ const MAX_VOCABULARIES = 64;
 
 /** Returns the catalogue for a peer, from a cache if possible. */
 export function catalogueOf(peer: Vocabulary): Catalogue {
-  let catalogue = known.get(peer);
-  if (catalogue === undefined) {
+  return known.getOrInsertComputed(peer, () => {
     const { messageKinds, meanings, declaresKinds, makesClaims, inputs } = peer;
     const key = JSON.stringify([messageKinds, meanings, declaresKinds, makesClaims, inputs]);
-    catalogue = byContent.get(key) ?? new Catalogue(peer);
     if (byContent.size === MAX_VOCABULARIES) byContent.clear();
-    byContent.set(key, catalogue);
-    known.set(peer, catalogue);
-  }
-  return catalogue;
+    return byContent.getOrInsertComputed(key, () => new Catalogue(peer));
+  });
 }
 
 /**
