@@ -245,13 +245,7 @@ export class ConnectionNetwork extends Network {
 
   private isStuck(one: PeerId, other: PeerId): boolean {
     const { nodes } = this.world;
-    const isCut = (link: number): boolean => this.cuts[link]! > 0;
-    return (
-      !nodes[one]!.up ||
-      !nodes[other]!.up ||
-      isCut(one * this.stride + other) ||
-      isCut(other * this.stride + one)
-    );
+    return !nodes[one]!.up || !nodes[other]!.up || this.isCut(one, other) || this.isCut(other, one);
   }
 
   private breaksOf(one: PeerId, other: PeerId): number {
