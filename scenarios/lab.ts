@@ -5,8 +5,7 @@
 import { COURSE_TIMINGS } from '../contract/course-timing.ts';
 import { LAB_ELECTION_US } from '../lab/api/guest.ts';
 import { drawAdaptive } from './adaptive/generator.ts';
-import type { Scenario } from './recipes/scenario.ts';
-import { peerUnderTest } from './subject.ts';
+import { peerUnderTest, scenarioOfSubject } from './subject.ts';
 import { Sequence, type Seed } from '../sim/random/choose.ts';
 import type { GeneratedSchedule } from '../sim/schedule/schedule.ts';
 import { LAB_SCENARIO } from './adaptive.ts';
@@ -23,21 +22,16 @@ const MAX_COMMANDS = 1_100;
 /** In this share of the walks, servers also crash between two saves. Such a crash may end a script early. */
 const TORN_PPM = 300_000;
 
-export const labScenario: Scenario = {
+export const labScenario = scenarioOfSubject({
   name: LAB_SCENARIO,
   description:
     'adaptive-5 for the lab, with a late service, long pauses and calls that fail slowly',
-  get peer() {
-    return peerUnderTest();
-  },
-  planted: false,
   faults: ['crash'],
-  thorough: false,
   // The course never runs fewer than three servers, and many solutions cannot.
   sizeWeights: [0, 0, 4, 0, 1],
   draw: (seed, peers) =>
     underLabConditions(drawAdaptive(peerUnderTest(), seed, peers, MAX_COMMANDS), seed),
-};
+});
 
 function underLabConditions(
   { config, faults, walk }: GeneratedSchedule,

@@ -14,7 +14,7 @@ import { faultNames, OPERATIONS } from './recipes/fault-names.ts';
 import type { Scenario } from './recipes/scenario.ts';
 import { withUnevenLeases } from './recipes/uneven-leases.ts';
 import { drawEarlySuccessors } from './recipes/adversaries.ts';
-import { ownRaft, peerUnderTest, withClients } from './subject.ts';
+import { ownRaft, peerUnderTest, scenarioOfSubject, withClients } from './subject.ts';
 
 export const modernPeer = withClients(modernRaft);
 
@@ -27,14 +27,7 @@ function modernSubject(): Peer {
 function modern(
   own: Pick<Scenario, 'name' | 'description' | 'faults' | 'features' | 'draw'>,
 ): Scenario {
-  return {
-    ...own,
-    get peer() {
-      return modernSubject();
-    },
-    planted: false,
-    thorough: false,
-  };
+  return scenarioOfSubject(own, modernSubject);
 }
 
 const FEATURES = ['read', 'transfer', 'reconfigure'] as const;
