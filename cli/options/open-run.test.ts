@@ -118,13 +118,19 @@ nightlyTest(
 export const mine = { ...createRaftPeer({ ${rules} }), name: 'mine' };`,
       );
     writePeer('mayVoteFor: () => true');
-    await cli('shrink', '2', '--scenario', 'chaos', '--runs', '1', '-o', 'bug.json');
+    await cli('shrink', '2', '--scenario', 'chaos', '-o', 'bug.json');
+    await cli('shrink', '2', '--scenario', 'chaos', '--runs', '1', '-o', 'whole.json');
 
     writePeer('');
     const { code, out } = await cli('replay', 'bug.json');
     expect([code, out]).toEqual([0, expect.stringContaining('the recorded violation is gone')]);
-    expect(out).toMatch(/Skipped +\d+ of \d+ decisions?, which no longer applied/);
-    expect(out).toContain("fuzz --scenario chaos --servers 5 --peer 'peer.ts#mine'");
+    expect(out).toContain("fuzz --scenario chaos --servers 2..5 --peer 'peer.ts#mine'");
+    // The repair also changes a step of the whole run before the faulty one.
+    const whole = await cli('replay', 'whole.json');
+    expect([whole.code, whole.out]).toEqual([
+      0,
+      expect.stringMatching(/may be stale.*Skipped +1 of/s),
+    ]);
     const stepped = await cli('step', 'bug.json', '--at-cause');
     expect(stepped).toMatchObject({ code: 0, out: expect.stringContaining('violation is gone') });
 
