@@ -4,7 +4,7 @@
  */
 import { describeValue } from '../../lib/errors.ts';
 import { exactNumber } from '../model/values.ts';
-import { EdnReader } from './edn.ts';
+import { readEdnValue } from './edn.ts';
 import { EdnScanner } from './edn-scanner.ts';
 import type { EventListener, Source } from './source.ts';
 
@@ -26,7 +26,6 @@ const EXPECTED = 'an event in EDN, in JSON, or in columns such as `0 :invoke :wr
  */
 export function readColumnEvents(source: Source, onEvent: EventListener): number {
   const { text } = source;
-  const reader = new EdnReader(source);
   const isLog = /\bjepsen\.(?:util|print)(?::|\s+-)?\s+\S+\s+:invoke\s/.test(text);
   let otherLines = 0;
   for (const { 0: line, index: start } of text.matchAll(/[^\r\n]+/g)) {
@@ -49,7 +48,7 @@ export function readColumnEvents(source: Source, onEvent: EventListener): number
     if (type === 'invoke' || type === 'ok') {
       const end = start + line.length;
       const scanner = new EdnScanner(source, start + prefix + matched.length, end);
-      value = reader.value(scanner);
+      value = readEdnValue(scanner);
       if (!/^\s*$|^ *\t|^ {2}/.test(text.slice(scanner.at, end))) {
         scanner.peek(0);
         throw scanner.unexpected('one value, then a tab or the end of the line');

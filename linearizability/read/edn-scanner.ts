@@ -1,17 +1,24 @@
 /**
- * Checks EDN text before edn-data parses it. That parser has no limits and reports no positions. It
- * accepts unbalanced brackets, stops after the first value, rounds large numbers, and misreads a
- * few tokens, such as `\;` or a number directly before a comment. The scanner finds where each form
- * ends, rejects malformed ones, and respells the tokens that would be misread.
+ * The syntax of EDN. The package edn-data does not suit histories: it has no limits, reports no
+ * positions, accepts unbalanced brackets and rounds large numbers.
  */
 import { describeValue, type RaftSimError } from '../../lib/errors.ts';
 import { positionIn } from '../../lib/json-scanner.ts';
+import { exactNumber, type Wrapped } from '../model/values.ts';
 import { MAX_DEPTH, type Source } from './source.ts';
 
-/** In respelled text, these tags precede the text of an atom, and the third starts all other tags. */
-export const NUMBER_TAG = 'number';
-export const CHARACTER_TAG = 'character';
-export const TAG_PREFIX = 'tag:';
+/** A well-formed value. Its strings still have their escapes, and its maps may repeat a key. */
+export type Form =
+  | null
+  | boolean
+  | number
+  | string
+  | Wrapped
+  | Form[]
+  | { readonly set: readonly Form[] }
+  /** Keys and values alternate. */
+  | { readonly map: readonly Form[] }
+  | { readonly tag: string; readonly form: Form };
 
 /** The values in one form. Each takes some hundred bytes until the event has been read. */
 const MAX_VALUES = 250_000;
@@ -38,14 +45,11 @@ const NAMED_CHARACTERS = new Map([
 export class EdnScanner {
   /** The offset of the next character. */
   at: number;
-  private readonly source: Source;
+  readonly source: Source;
   private readonly text: string;
   private readonly end: number;
   /** The start of the current form; -1 between forms. */
   private start = -1;
-  /** The respelled text of the current form, up to the offset `copied`. */
-  private respelled = '';
-  private copied = 0;
   /** The number of values in the current form so far. */
   private values = 0;
 
@@ -64,48 +68,40 @@ export class EdnScanner {
   peek(depth: number): string {
     const { text } = this;
     while (this.at < this.end) {
-      const from = this.at;
-      const code = text.charCodeAt(from);
+      const code = text.charCodeAt(this.at);
       if (code === 32 || code === 44 || code === 10 || code === 9 || code === 13) {
         this.at++;
         continue;
       }
-      const char = text[from]!;
+      const char = text[this.at]!;
       if (char === ';') this.match(COMMENT);
-      else if (char === '#' && text[from + 1] === '_') {
+      else if (char === '#' && text[this.at + 1] === '_') {
         const { start } = this;
         this.start = -1;
         this.at += 2;
-        this.skipForm(depth + 1);
+        this.nested(depth + 1);
         this.start = start;
       } else if ((code < 32 || code > 126) && /\s/.test(char)) this.at++;
       else return char;
-      this.respell(from, ' ');
     }
     return '';
   }
 
-  /**
-   * Checks the form at the current offset, and returns it as text that edn-data reads correctly.
-   *
-   * @throws RaftSimError E_SYNTAX, E_TRUNCATED, E_TOO_DEEP or E_TOO_LARGE.
-   */
-  form(): string {
+  /** Reads the form at the current offset. Throws RaftSimError E_SYNTAX, E_TRUNCATED, E_TOO_DEEP or E_TOO_LARGE. */
+  form(): Form {
     this.start = this.at;
-    this.copied = this.at;
-    this.respelled = '';
     this.values = 0;
-    this.skipForm(0);
+    const form = this.nested(0);
     this.source.checkLength(this.start, this.at);
     this.start = -1;
-    return this.respelled + this.text.slice(this.copied, this.at);
+    return form;
   }
 
   /**
    * Scans the collection that opens at the current offset, and returns the number of its items.
    * `onItem` must consume one form.
    */
-  collection(depth: number, onItem?: () => void): number {
+  collection(depth: number, onItem: () => void): number {
     const open = this.at++;
     const closer = CLOSERS[this.text[open]!]!;
     for (let count = 0; ; count++) {
@@ -118,62 +114,70 @@ export class EdnScanner {
         const opener = `${this.text[open]} at ${positionIn(this.text, open)}`;
         throw this.unexpected(`${closer} to close the ${opener}`);
       }
-      if (onItem === undefined) this.skipForm(depth + 1);
-      else onItem();
+      onItem();
     }
   }
 
-  private skipForm(depth: number): void {
+  private nested(depth: number): Form {
     if (depth >= MAX_DEPTH) {
       const found = `values nested more than ${MAX_DEPTH} deep`;
       throw this.source.syntaxError('E_TOO_DEEP', this.at, found, `at most ${MAX_DEPTH}`);
     }
     const first = this.peek(depth);
-    const from = this.at;
     if (this.start >= 0 && ++this.values > MAX_VALUES) {
       const found = `an event with more than ${MAX_VALUES} values`;
       throw this.source.error('E_TOO_LARGE', this.start, found, `at most ${MAX_VALUES}`);
     }
-    if (first === '"') this.skipString(true);
-    else if (first === '[' || first === '(') this.collection(depth);
-    else if (first === '{') {
-      if (this.collection(depth) % 2 === 0) return;
-      throw this.source.syntaxError(
-        'E_SYNTAX',
-        from,
-        'a map with an odd number of items',
-        'a value for each key',
-      );
-    } else if (first === '#') this.skipDispatch(depth);
-    else if (first === '\\') this.skipCharacter();
-    else if (first === '' || first === ')' || first === ']' || first === '}') {
+    if (first === '"') return this.string(true);
+    // As in Clojure, a list equals a vector with the same items.
+    if (first === '[' || first === '(') return this.items(depth);
+    if (first === '{') return { map: this.items(depth, true) };
+    if (first === '#') return this.dispatch(depth);
+    if (first === '\\') return this.character();
+    if (first === '' || first === ')' || first === ']' || first === '}') {
       throw this.unexpected('a value');
-    } else this.skipAtom(first);
+    }
+    return this.atom(first);
   }
 
-  private skipAtom(first: string): void {
+  private items(depth: number, isMap = false): Form[] {
     const from = this.at;
-    this.match(TOKEN);
-    const second = this.text[from + 1] ?? '';
-    if (isDigit(first) || ((first === '-' || first === '+') && isDigit(second))) {
-      const token = this.text.slice(from, this.at);
-      if (SMALL_INTEGER.test(token)) return;
-      if (!NUMBER.test(token))
-        throw this.source.syntaxError('E_SYNTAX', from, describeValue(token), 'a number');
-      this.respell(from, `#${NUMBER_TAG} "${token}"`);
-    } else if (first === ':' && this.at === from + 1) {
-      throw this.source.syntaxError('E_SYNTAX', from, 'a colon', 'a keyword such as :value');
-    } else if (this.text[this.at - 1] === '#') this.respell(this.at, ' ');
+    const items: Form[] = [];
+    const count = this.collection(depth, () => {
+      const item = this.nested(depth + 1);
+      // A discarded form may be of any size.
+      if (this.start >= 0) items.push(item);
+    });
+    if (!isMap || count % 2 === 0) return items;
+    const found = 'a map with an odd number of items';
+    throw this.source.syntaxError('E_SYNTAX', from, found, 'a value for each key');
   }
 
-  private skipString(checksEscapes: boolean): void {
+  private atom(first: string): Form {
+    const from = this.at;
+    const token = this.match(TOKEN);
+    if (token === ':')
+      throw this.source.syntaxError('E_SYNTAX', from, 'a colon', 'a keyword such as :value');
+    if (first === ':') return { $keyword: token.slice(1) };
+    // Adding 0 turns -0 into 0.
+    if (SMALL_INTEGER.test(token)) return Number(token) + 0;
+    if (token === 'nil') return null;
+    if (token === 'true' || token === 'false') return token === 'true';
+    if (!/^[+-]?[0-9]/.test(token)) return { $symbol: token };
+    if (!NUMBER.test(token))
+      throw this.source.syntaxError('E_SYNTAX', from, describeValue(token), 'a number');
+    if (token.startsWith('0x')) return exactNumber(String(BigInt(token)));
+    return token.includes('/') ? { $number: token } : exactNumber(token.replace(/[MN]$/, ''));
+  }
+
+  private string(checksEscapes: boolean): string {
     const { text } = this;
     const open = this.at;
     for (let at = open + 1; at < this.end; at++) {
       const code = text.charCodeAt(at);
       if (code === 34) {
         this.at = at + 1;
-        return;
+        return text.slice(open + 1, at);
       }
       if (code !== 92) continue;
       ESCAPE.lastIndex = at++;
@@ -185,7 +189,7 @@ export class EdnScanner {
     throw this.unexpected(`" to close the string at ${positionIn(text, open)}`);
   }
 
-  private skipCharacter(): void {
+  private character(): Form {
     const from = this.at++;
     if (this.at >= this.end) throw this.unexpected('a character');
     if (/[a-z]/.test(this.text[this.at++]!)) this.match(TOKEN);
@@ -196,43 +200,27 @@ export class EdnScanner {
     if (character.length > 1) {
       throw this.source.syntaxError('E_SYNTAX', from, describeValue(`\\${name}`), 'a character');
     }
-    this.respell(from, ` #${CHARACTER_TAG} ${JSON.stringify(character)}`);
+    return { $character: character };
   }
 
-  /** Scans a form that starts with `#`. */
-  private skipDispatch(depth: number): void {
-    const from = this.at++;
-    const next = this.text[this.at];
-    if (next === '{') {
-      this.collection(depth);
-      return;
-    }
+  /** Reads a form that starts with `#`. */
+  private dispatch(depth: number): Form {
+    const next = this.text[++this.at];
+    if (next === '{') return { set: this.items(depth) };
     // Clojure prints regular expressions, vars and infinities in forms that EDN lacks.
-    if (next === '"') this.skipString(false);
-    else this.match(TOKEN);
-    const name = this.text.slice(from + 1, this.at);
+    const name = next === '"' ? `"${this.string(false)}"` : this.match(TOKEN);
     if (name === '') throw this.unexpected('a tag after #');
-    if (next === '#') this.respell(from, ` #${NUMBER_TAG} "#${name}"`);
-    else if (next === '"' || next === "'") {
-      this.respell(from, ` #${TAG_PREFIX}clojure ${JSON.stringify(name)}`);
-    } else {
-      this.respell(from, ` #${TAG_PREFIX}${name} `);
-      this.skipForm(depth + 1);
-    }
+    if (next === '#') return { $number: `#${name}` };
+    if (next === '"' || next === "'") return { $tagged: ['clojure', name] };
+    return { tag: name, form: this.nested(depth + 1) };
   }
 
-  private match(pattern: RegExp): void {
-    pattern.lastIndex = this.at;
+  private match(pattern: RegExp): string {
+    const from = this.at;
+    pattern.lastIndex = from;
     pattern.test(this.text);
     this.at = pattern.lastIndex;
-  }
-
-  /** Replaces the text from `from` up to the current offset. */
-  private respell(from: number, replacement: string): void {
-    if (this.start < 0) return;
-    this.source.checkLength(this.start, this.at);
-    this.respelled += this.text.slice(this.copied, from) + replacement;
-    this.copied = this.at;
+    return this.text.slice(from, this.at);
   }
 
   /** The error for the character at the current offset, or for the end of the text. */
@@ -242,8 +230,4 @@ export class EdnScanner {
       ? source.syntaxError('E_SYNTAX', at, 'the end of the line', expected)
       : source.unexpected(at, expected);
   }
-}
-
-function isDigit(char: string): boolean {
-  return char >= '0' && char <= '9';
 }

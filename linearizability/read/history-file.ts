@@ -3,7 +3,7 @@ import { RaftSimError } from '../../lib/errors.ts';
 import { isWrapped } from '../model/values.ts';
 import { Calls } from './calls.ts';
 import { readColumnEvents } from './columns.ts';
-import { EdnReader } from './edn.ts';
+import { readEdnEvents, readEdnValue } from './edn.ts';
 import { EdnScanner } from './edn-scanner.ts';
 import { readJsonEvents, readJsonValue } from './json.ts';
 import { inferKeys, type KeyLayout } from './keys.ts';
@@ -51,7 +51,7 @@ export function readHistoryFile(
   let otherLines = 0;
   const syntax = syntaxOf(source.text);
   if (syntax === 'json') readJsonEvents(source, onEvent);
-  else if (syntax === 'edn') new EdnReader(source).events(onEvent);
+  else if (syntax === 'edn') readEdnEvents(source, onEvent);
   else otherLines = readColumnEvents(source, onEvent);
   if (calls.all.length === 0 && calls.ignored === 0) throw emptyHistory(name);
   const keys = options.keys ?? inferKeys(source, calls);
@@ -84,7 +84,7 @@ export function readValue(text: string, name: string): unknown {
     if (!(error instanceof RaftSimError)) throw error;
   }
   const scanner = new EdnScanner(source);
-  const value = new EdnReader(source).value(scanner);
+  const value = readEdnValue(scanner);
   if (isWrapped(value) && '$symbol' in value) return text;
   if (scanner.peek(0) !== '') throw scanner.unexpected('one value');
   return value;

@@ -35,7 +35,6 @@ const USES = [
   ],
   ['@noble/hashes', 'sha2.js', '[...m.sha512(new Uint8Array(200))]'],
   ['@jridgewell/sourcemap-codec', 'dist/sourcemap-codec.mjs', "m.decode('AAAA,IAAM;AACN')"],
-  ['edn-data', 'dist/index.js', "m.default.parseEDNString('{:a [1 #{2} nil]}')"],
   ['commander', 'lib/help.js', "new m.default.Help().boxWrap('word '.repeat(30), 40)"],
   ['path-browserify', 'index.js', "m.default.relative('/a/b/../c', '/a/d')"],
 ] as const;
