@@ -102,6 +102,6 @@ export function argumentsOf(source: string): Arguments {
   return new Arguments(source);
 }
 
-export function isRecord(value: unknown): value is object {
+export function isRecord(value: unknown): value is Readonly<Record<PropertyKey, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

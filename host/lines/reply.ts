@@ -83,8 +83,10 @@ export const snapshot: Shape<Snapshot> = named(
 export const message: Shape<PeerMessage> = named('message', {
   read(value) {
     if (!isRecord(value)) reject(value, 'an object');
-    const { type } = value as Partial<PeerMessage>;
-    return typeof type === 'string' ? (value as PeerMessage) : reject(type, 'a string', 'type');
+    const { type } = value;
+    return typeof type === 'string'
+      ? (value as typeof value & PeerMessage)
+      : reject(type, 'a string', 'type');
   },
   schema: { type: 'object', properties: { type: text.schema }, required: ['type'] },
 });

@@ -1,5 +1,6 @@
 /** Turns schema failures into readable errors, and checks the format header of a file. */
 import type { core, ZodType } from 'zod';
+import { isRecord } from '../../../lib/arguments.ts';
 import { describeValue, didYouMean, RaftSimError } from '../../../lib/errors.ts';
 import { formatPath } from './checked-json.ts';
 
@@ -21,11 +22,11 @@ export function parseWith<T>(
  * Converts the first issue to an error. An unknown field takes precedence, because a misspelt name
  * also causes a missing field.
  */
-export function schemaError(
+function schemaError(
   parsed: unknown,
   issues: readonly Issue[],
   source: string,
-  at: readonly PropertyKey[] = [],
+  at: readonly PropertyKey[],
 ): RaftSimError {
   const first = issues[0]!;
   const issue = issues.find((each) => each.code === 'unrecognized_keys') ?? first;
@@ -64,10 +65,6 @@ function expectedBy(issue: Issue): string {
   if ('options' in issue) return `one of ${issue.options.join(', ')}`;
   // Custom validators put the expected value in their message.
   return issue.message;
-}
-
-export function isRecord(value: unknown): value is Readonly<Record<PropertyKey, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Returns an own property of a parsed value, or undefined. */

@@ -2,11 +2,12 @@
  * Every stored run is repeated with today's engine and checks, but with its own faults. This drops the
  * settings that once chose other checks, and marks the faults that a file has left unsaid.
  */
+import { isRecord } from '../../../lib/arguments.ts';
 import { effectConsistency } from '../../check/contract.ts';
 import { LAB_CHECK_NAMES } from '../../check/external-checks.ts';
 import { allRules } from '../../check/invariants/rules.ts';
 import { withRules, type SimulationConfig } from '../config.ts';
-import { fieldOf, isRecord } from './errors.ts';
+import { fieldOf } from './errors.ts';
 
 /** The last format of schedules that could choose the engine and the checks of a release. */
 export const LAST_VERSIONED_FORMAT = 13;
