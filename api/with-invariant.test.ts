@@ -4,7 +4,7 @@ import type { HostedPeer } from '../host/host-raft.ts';
 import { createRaftPeer, raft } from '../raft/index.ts';
 import { Recording } from '../record/recording.ts';
 import { withClients } from '../scenarios/subject.ts';
-import { endToEndInvariants } from '../sim/check/invariants/index.ts';
+import { allInvariants } from '../sim/check/invariants/index.ts';
 import type { StateContext } from '../sim/check/invariants/own.ts';
 import { mixedVersions } from '../sim/peer/mixed-versions.ts';
 import { runSchedule } from '../sim/run.ts';
@@ -42,7 +42,7 @@ describe('an own invariant', () => {
     const { seed, schedule } = FAILURE!;
     expect(run(forgets, { seed }).violation).toMatchObject(VIOLATED);
     expect(simulate(forgets, schedule).violation).toMatchObject(VIOLATED);
-    const options = { invariants: endToEndInvariants };
+    const options = { invariants: allInvariants.filter(({ kind }) => kind === 'end-to-end') };
     expect(simulate(forgets, schedule, options).violation).toMatchObject(VIOLATED);
     const cluster = new Cluster(forgets);
     cluster.elect(1);

@@ -17,11 +17,7 @@ import {
   type WalkerPlan,
 } from '../../api/simulator.ts';
 import { ownRaft } from '../../scenarios/subject.ts';
-import {
-  allInvariants,
-  endToEndInvariants,
-  useProjectInvariants,
-} from '../../sim/check/invariants/index.ts';
+import { allInvariants, useProjectInvariants } from '../../sim/check/invariants/index.ts';
 import { allStrategies, registerStrategy, strategyNamed } from './index.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { signatureOf } from '../../sim/check/signature.ts';
@@ -193,7 +189,7 @@ describe('a custom invariant', () => {
     const schedule = drawn('portfolio', 1);
     expect(runSchedule(raft, schedule).violation).toBeNull();
     useProjectInvariants([noTermTwo]);
-    expect(endToEndInvariants.at(-1)).toBe(noTermTwo);
+    expect(allInvariants.findLast(({ kind }) => kind === 'end-to-end')).toBe(noTermTwo);
     expect(runSchedule(raft, schedule).violation?.property).toBe('No Term 2');
     useProjectInvariants([noTermTwo]);
     expect(allInvariants).toHaveLength(before.length + 1);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
-import { endToEndInvariants } from '../../sim/check/invariants/index.ts';
+import { allInvariants } from '../../sim/check/invariants/index.ts';
 import { runSchedule, type RunResult } from '../../sim/run.ts';
 import type { GeneratedSchedule } from '../../sim/schedule/schedule.ts';
 import type { SituationName } from '../../sim/coverage/tally.ts';
@@ -74,7 +74,9 @@ describe('macros', () => {
     const found = Array.from({ length: 20 }, (_, low) => {
       const seed = { high: 12, low };
       const schedule = { scenario: 'canary', seed, ...macros.draw(seed, 3) };
-      return runSchedule(peer, schedule, { invariants: endToEndInvariants }).violation?.property;
+      return runSchedule(peer, schedule, {
+        invariants: allInvariants.filter(({ kind }) => kind === 'end-to-end'),
+      }).violation?.property;
     });
     expect(found).toContain('Election Safety');
   });

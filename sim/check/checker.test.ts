@@ -3,7 +3,7 @@ import type { PeerView } from '../../contract/peer.ts';
 import { Checker } from './checker.ts';
 import { Step } from '../node/step.ts';
 import { entry, FakeCluster, fakeClusterInvariants, write } from './testing.ts';
-import { allInvariants, endToEndInvariants, localInvariants } from './invariants/index.ts';
+import { allInvariants } from './invariants/index.ts';
 import type { Invariant } from './invariant.ts';
 import { designOf } from '../node/design.ts';
 
@@ -276,9 +276,8 @@ describe('checker state', () => {
 
 describe('the invariant lists', () => {
   test('list end-to-end invariants first and have unique names', () => {
-    expect(allInvariants).toEqual([...endToEndInvariants, ...localInvariants]);
-    expect(endToEndInvariants.every(({ kind }) => kind === 'end-to-end')).toBe(true);
-    expect(localInvariants.every(({ kind }) => kind === 'local')).toBe(true);
+    const kinds = allInvariants.map(({ kind }) => kind);
+    expect(kinds.indexOf('local')).toBe(kinds.lastIndexOf('end-to-end') + 1);
     expect(new Set(allInvariants.map(({ name }) => name)).size).toBe(allInvariants.length);
   });
 });
