@@ -5,8 +5,6 @@ import type { Violation } from './violation.ts';
  * Returns a string that identifies a failure: the check, the violation's `code`, the names of its
  * facts, and their string values without numbers. Shrinking preserves the signature so that it
  * cannot slip from one bug to another. All violations of one liveness check share a signature.
- *
- * @throws RaftSimError E_USAGE if `violation` is not a violation.
  */
 export function signatureOf(violation: Violation): string {
   const { property, kind, code, facts, localFacts = {} } = violation;
