@@ -56,7 +56,6 @@ export interface AuditedState {
  * runSchedule(audited(wasteful), schedule).violation?.property; // 'Write Economy'
  */
 export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> & Audited {
-  const hasOptions = peer.options !== undefined;
   return {
     ...(peer as Omit<RaftPeer, 'save' | 'restore'>),
     isAudited: true,
@@ -66,7 +65,6 @@ export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> & Audit
       const step = new AuditedStep({
         peer,
         config,
-        hasOptions,
         base: durable.snapshot,
         input: null,
         before: view,
@@ -84,7 +82,6 @@ export function audited(peer: RaftPeer): Peer<AuditedState, RaftMessage> & Audit
       const step = new AuditedStep({
         peer,
         config,
-        hasOptions,
         base,
         input,
         before: peer.view(raft),

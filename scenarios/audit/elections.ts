@@ -2,7 +2,8 @@
 import { NONE, type PeerId, type WriteToken } from '../../contract/index.ts';
 import type { PreVote, RequestVote } from '../../raft/messages/messages.ts';
 import { electorateOf, isQuorum } from '../../sim/check/quorum.ts';
-import { auditRule, including, NOTHING, isChanging, type AuditedStep, type Fail } from './step.ts';
+import { isChanging } from '../../sim/check/configurations.ts';
+import { auditRule, including, NOTHING, type AuditedStep, type Fail } from './step.ts';
 
 /**
  * Checks when a server starts an election and which servers it asks. The notes are the supporters

@@ -3,7 +3,8 @@
  * target.
  */
 import { NONE, type PeerId } from '../../contract/index.ts';
-import { auditRule, isChanging, termAt, type Fail, type AuditedStep } from './step.ts';
+import { isChanging } from '../../sim/check/configurations.ts';
+import { auditRule, termAt, type Fail, type AuditedStep } from './step.ts';
 
 const breaches = {
   unanswered: 'does not answer a request',

@@ -30,8 +30,7 @@ export const NOTHING: readonly never[] = [];
 const NO_OPTIONS: Options = {};
 
 export class AuditedStep {
-  /** The peer's functions that describe its messages. */
-  readonly peer: Pick<RaftPeer, 'kind' | 'claims' | 'describe' | 'digest'>;
+  readonly peer: RaftPeer;
   readonly config: PeerConfig;
   readonly options: Options;
   /** The snapshot that preceded the log before the step. */
@@ -50,18 +49,13 @@ export class AuditedStep {
   readonly leads: boolean;
 
   constructor(
-    step: Pick<
-      AuditedStep,
-      'peer' | 'config' | 'base' | 'input' | 'before' | 'after' | 'effects'
-    > & {
-      readonly hasOptions: boolean;
-    },
+    step: Pick<AuditedStep, 'peer' | 'config' | 'base' | 'input' | 'before' | 'after' | 'effects'>,
   ) {
     const { config, input, before, after } = step;
     this.peer = step.peer;
     this.config = config;
     // In a mixed-version cluster, a peer without options receives those of the other version.
-    this.options = (step.hasOptions ? config.options : undefined) ?? NO_OPTIONS;
+    this.options = (step.peer.options && config.options) ?? NO_OPTIONS;
     this.base = step.base;
     this.input = input;
     this.before = before;
@@ -152,14 +146,6 @@ export function including<T>(list: readonly T[], item: T): readonly T[] {
 /** Returns the term at `index`, or -1 if the log has no such entry. */
 export function termAt(log: LogView, index: number): number {
   return index === log.snapshotIndex ? log.snapshotTerm : (log.entryAt(index)?.term ?? -1);
-}
-
-/** Whether the log holds a configuration that is not known to be committed. */
-export function isChanging({ log, commitIndex }: Pick<PeerView, 'log' | 'commitIndex'>): boolean {
-  for (let index = log.lastIndex; index > commitIndex; index--) {
-    if (log.entryAt(index)?.kind === 'config') return true;
-  }
-  return false;
 }
 
 /** An audit rule observes one server step by step from its start, and keeps notes between steps. */

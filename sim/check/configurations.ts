@@ -1,9 +1,21 @@
 /** Questions about the configurations that a run has committed. */
-import type { Configuration, PeerId } from '../../contract/peer.ts';
+import type { Configuration, PeerId, PeerView } from '../../contract/peer.ts';
 import type { NodeFacts } from '../node/node.ts';
 import { heldEntry } from './explain.ts';
 import type { Ledger } from './ledger.ts';
 import { membersOf } from './quorum.ts';
+
+/** Lists the committed configuration at index `from`, and those of the later entries up to `to`. */
+export function committedConfigurations(
+  { configurations }: Ledger,
+  bootstrap: Configuration,
+  from = 0,
+  to = Infinity,
+): Configuration[] {
+  const first = configurations.findLast(({ index }) => index <= from);
+  const later = configurations.filter(({ index }) => index > from && index <= to);
+  return [first?.configuration ?? bootstrap, ...later.map((each) => each.configuration)];
+}
 
 /**
  * Lists the configurations that a server with the design `applied-configurations` may use while its
@@ -11,23 +23,16 @@ import { membersOf } from './quorum.ts';
  * and learning that its service has applied it.
  */
 export function usableConfigurations(
-  { configurations }: Ledger,
+  ledger: Ledger,
   node: NodeFacts,
   commitIndex: number,
 ): Configuration[] {
-  const { lastApplied } = node.view;
-  const applied = configurations.findLast(({ index }) => index <= lastApplied);
-  const later = configurations.filter(({ index }) => index > lastApplied && index <= commitIndex);
-  return [applied?.configuration ?? node.bootstrap, ...later.map((each) => each.configuration)];
+  return committedConfigurations(ledger, node.bootstrap, node.view.lastApplied, commitIndex);
 }
 
 /** Whether a committed configuration has dropped a server that was a member before. */
-export function wasRemoved(
-  { configurations }: Ledger,
-  bootstrap: Configuration,
-  id: PeerId,
-): boolean {
-  const isMember = [bootstrap, ...configurations.map((each) => each.configuration)].map((each) =>
+export function wasRemoved(ledger: Ledger, bootstrap: Configuration, id: PeerId): boolean {
+  const isMember = committedConfigurations(ledger, bootstrap).map((each) =>
     membersOf(each).includes(id),
   );
   return isMember.includes(true) && isMember.includes(false, isMember.indexOf(true));
@@ -48,16 +53,21 @@ export function configurationsFrom(node: NodeFacts, index: number): Configuratio
  * {@link configurationsFrom}, it includes those that a snapshot has replaced.
  */
 export function configurationsSince(
-  { configurations, committedIndex }: Ledger,
+  ledger: Ledger,
   node: NodeFacts,
   index: number,
 ): Configuration[] {
-  const known = Math.min(committedIndex, node.view.commitIndex);
-  const first = configurations.findLast((each) => each.index <= index);
-  const later = configurations.filter((each) => each.index > index && each.index <= known);
+  const known = Math.min(ledger.committedIndex, node.view.commitIndex);
   return [
-    first?.configuration ?? node.bootstrap,
-    ...later.map((each) => each.configuration),
+    ...committedConfigurations(ledger, node.bootstrap, index, known),
     ...configurationsFrom(node, known).slice(1),
   ];
+}
+
+/** Whether the log holds a configuration that is not known to be committed. */
+export function isChanging({ log, commitIndex }: Pick<PeerView, 'log' | 'commitIndex'>): boolean {
+  for (let index = log.lastIndex; index > Math.max(commitIndex, log.snapshotIndex); index--) {
+    if (log.entryAt(index)?.kind === 'config') return true;
+  }
+  return false;
 }

@@ -1,6 +1,7 @@
 /** Helpers that invariants share to look up log entries and to describe them in findings. */
-import type { LogEntry, PeerId } from '../../contract/peer.ts';
+import type { LogEntry, LogView, PeerId } from '../../contract/peer.ts';
 import { describeEntry } from '../node/clients.ts';
+import { sameEntry } from '../node/commands.ts';
 import type { NodeFacts } from '../node/node.ts';
 
 /**
@@ -17,6 +18,13 @@ export function heldEntry(node: NodeFacts, index: number): LogEntry | null | und
   return index <= log.snapshotIndex
     ? (log.compactedInMemory?.get(index) ?? null)
     : log.entryAt(index);
+}
+
+/** Whether a log has `entry` at `index`, or a snapshot in its place. */
+export function holdsEntry(log: LogView, index: number, entry: LogEntry): boolean {
+  if (index <= log.snapshotIndex) return true;
+  const held = log.entryAt(index);
+  return held !== undefined && sameEntry(held, entry);
 }
 
 /** Formats a server id, such as `n3`. */

@@ -2,10 +2,10 @@
  * What a server with its own files has promised to others. The simulator cannot read those files, so
  * it compares what the server recovers with what it held in memory before its crash.
  */
-import { NONE, type LogEntry, type PeerId } from '../../contract/peer.ts';
-import { sameEntry } from '../node/commands.ts';
+import { NONE, type PeerId } from '../../contract/peer.ts';
 import type { LogImage } from '../node/log-image.ts';
 import type { NodeFacts } from '../node/node.ts';
+import { holdsEntry } from './explain.ts';
 import type { Ledger } from './ledger.ts';
 
 /**
@@ -29,19 +29,13 @@ export function promisedTerm(ledger: Ledger, server: PeerId): number {
   return newest;
 }
 
-/** Whether a log has `entry` at `index`, or a snapshot in its place. */
-export function holds(log: LogImage, index: number, entry: LogEntry): boolean {
-  const held = log.entryAt(index);
-  return index <= log.snapshotIndex || (held !== undefined && sameEntry(held, entry));
-}
-
 /** Returns the index up to which the `recovered` log has all that the `previous` one had. */
 export function keptIndex(ledger: Ledger, previous: LogImage, recovered: LogImage): number {
   let index = recovered.snapshotIndex;
   for (; index < Math.min(previous.lastIndex, recovered.lastIndex); index++) {
     // A snapshot may have been in memory only. It stands for the committed entries.
     const entry = previous.entryAt(index + 1) ?? ledger.committedAt(index + 1);
-    if (entry != null && !holds(recovered, index + 1, entry)) break;
+    if (entry != null && !holdsEntry(recovered, index + 1, entry)) break;
   }
   return index;
 }
