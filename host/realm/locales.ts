@@ -15,11 +15,8 @@ export function localeChooser(service: Service): (locales: Locales) => Locales {
       : 'en-US';
   // Looking up a locale takes far longer than comparing two strings.
   const chosen = new Map<Locales, Locales>([[undefined, 'en-US']]);
-  return (locales) => {
-    if (typeof locales === 'object') return choose(locales);
-    if (!chosen.has(locales)) chosen.set(locales, choose(locales));
-    return chosen.get(locales);
-  };
+  return (locales) =>
+    typeof locales === 'object' ? choose(locales) : chosen.getOrInsertComputed(locales, choose);
 }
 
 /** Arrays need nothing, because they pass their locales on to their elements. */
