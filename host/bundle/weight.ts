@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import type { Metafile } from 'esbuild';
+import { isGuestFile } from './script.ts';
 
 /** Less code than this starts in a few milliseconds. */
 const MIN_HEAVY_BYTES = 100_000;
@@ -25,12 +26,7 @@ interface Import {
   readonly uses: (readonly [importer: string, specifier: string])[];
 }
 
-/** `isUsers` tells the user's files and packages from our substitutes. Its paths are absolute. */
-export function weigh(
-  entry: string,
-  metafile: Metafile,
-  isUsers: (file: string) => boolean,
-): Weight {
+export function weigh(entry: string, metafile: Metafile): Weight {
   const { inputs } = metafile;
   const sizes =
     Object.values(metafile.outputs).find((each) => each.entryPoint !== undefined)?.inputs ?? {};
@@ -39,12 +35,12 @@ export function weigh(
   const bytes = sizeOf(Object.keys(sizes));
   if (bytes < MIN_HEAVY_BYTES) return { bytes, note: null };
   const isOwn = (file: string): boolean =>
-    resolve(file) === entry || (!file.includes('node_modules/') && isUsers(resolve(file)));
+    resolve(file) === entry || (!file.includes('node_modules/') && isGuestFile(resolve(file)));
   const own = Object.keys(inputs).filter(isOwn);
   const imports = new Map<string, Import>();
   for (const importer of own) {
     for (const { path, original = path } of inputs[importer]!.imports) {
-      if (!isUsers(resolve(path))) continue;
+      if (!isGuestFile(resolve(path))) continue;
       const key = isOwn(path) || original.startsWith('.') ? stubKey(entry, path) : original;
       const { files = new Set<string>(), uses = [] } = imports.get(key) ?? {};
       imports.set(key, { files: files.add(path), uses: [...uses, [importer, original]] });
