@@ -19,15 +19,11 @@ export function cacheDirectory(): string {
   return cacheFolder('go', homedir());
 }
 
-/** A digest of everything from which a program is built. */
+/** A digest of `parts`, such as everything from which a program is built. */
 export function cacheKey(parts: Iterable<string | Uint8Array>): string {
   const hash = createHash('sha256');
   for (const part of parts) hash.update(`${part.length}:`).update(part);
   return hash.digest('hex').slice(0, 16);
-}
-
-function digestOf(content: Uint8Array): string {
-  return createHash('sha256').update(content).digest('hex').slice(0, 16);
 }
 
 /** Returns the path of the intact program that was stored under `key`, or null. */
@@ -37,7 +33,7 @@ export function findCached(key: string): string | null {
     if (!name.startsWith(`${key}-`)) continue;
     const path = join(cache, name);
     try {
-      if (!name.startsWith(`${key}-${digestOf(fs.readFileSync(path))}`)) continue;
+      if (!name.startsWith(`${key}-${cacheKey([fs.readFileSync(path)])}`)) continue;
       touch(path);
       return path;
     } catch {
@@ -49,7 +45,7 @@ export function findCached(key: string): string | null {
 
 /** Stores an executable file, and returns its path. Throws RaftSimError E_WRITE if the cache cannot be written. */
 export function storeCached(key: string, extension: string, content: Uint8Array): string {
-  const path = join(cacheDirectory(), `${key}-${digestOf(content)}${extension}`);
+  const path = join(cacheDirectory(), `${key}-${cacheKey([content])}${extension}`);
   const partial = join(cacheDirectory(), `partial-${randomUUID()}`);
   writing(path, () => {
     fs.mkdirSync(dirname(path), { recursive: true });
