@@ -1,4 +1,5 @@
 /** Deterministic replacements for the globals `crypto` and `process` in a realm. */
+import type { Callback } from './event-loop.ts';
 import { requireFunction } from './node-errors.ts';
 
 interface Ids {
@@ -28,8 +29,6 @@ export function createCrypto(word: () => number): Ids {
   }
   return { getRandomValues, randomUUID };
 }
-
-type Callback = (...args: unknown[]) => unknown;
 
 /** Creates the members of `process` that describe an imaginary machine, on which nothing uses any resources. */
 export function processConstants(): Record<'cpuUsage' | 'execPath' | 'memoryUsage', unknown> {
