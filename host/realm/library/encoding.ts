@@ -1,10 +1,7 @@
 /** `TextEncoder` and `TextDecoder`, with the codes of Node's errors. */
 import { TextDecoder as Decoder, normalizeEncoding } from '@exodus/bytes/encoding-lite.js';
-import type { Inside } from '../inside.ts';
 
 export { TextEncoder } from '@exodus/bytes/encoding-lite.js';
-
-declare const raftSim: Inside;
 
 /** The tables of these encodings are too large to include. */
 const MULTI_BYTE = /^(?:big5|euc-|gb|iso-2022|shift_jis)/;

@@ -1,8 +1,5 @@
 /** Node's `assert` for guests. The common assertions load the package only when they fail. */
 import { invalidType, withCode } from '../node-errors.ts';
-import type { WithLibrary } from '../library/index.ts';
-
-declare const raftSim: WithLibrary;
 
 type Assertion = (...args: unknown[]) => unknown;
 

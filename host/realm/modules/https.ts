@@ -1,10 +1,7 @@
 /** The client of Node's `https` for a program. It exists so that a request to an outside service is refused. */
-import type { Inside } from '../inside.ts';
 import { ClientRequest } from './http-client.ts';
 
 export { Agent, globalAgent } from './http.ts';
-
-declare const raftSim: Inside;
 
 export const Server = raftSim.refusing('https.Server');
 export const request = (...args: unknown[]): ClientRequest =>

@@ -1,9 +1,6 @@
 /** The `process` of a program. Unlike that of a class, each start of each server has its own. */
 import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
-import type { Inside } from '../inside.ts';
-
-declare const raftSim: Inside;
 
 /** The version that a program sees. It is fixed, because a run must not depend on the machine. */
 const NODE_VERSION = '26.15.1';

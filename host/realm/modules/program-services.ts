@@ -1,7 +1,4 @@
 /** The members of Node's other modules that HTTP packages use as they load or listen. */
-import type { Inside } from '../inside.ts';
-
-declare const raftSim: Inside;
 
 type Lookup = (error: null, ...result: unknown[]) => void;
 

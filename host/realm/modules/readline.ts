@@ -2,9 +2,6 @@
 import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
-import type { Inside } from '../inside.ts';
-
-declare const raftSim: Inside;
 
 export class Interface extends EventEmitter {
   readonly input: Readable;

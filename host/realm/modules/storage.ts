@@ -2,10 +2,7 @@
  * The code of `fs` and `zlib`. It keeps no state of a server, so a context evaluates it once. Its classes
  * are then among the shared objects, whose changes the host notices.
  */
-import type { Inside } from '../inside.ts';
 import fs, { FileHandle } from './fs.ts';
 import { crc32 } from './zlib.ts';
-
-declare const raftSim: Inside;
 
 Object.assign(raftSim, { storage: { fs, FileHandle, zlib: { crc32 } } });

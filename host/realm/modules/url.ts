@@ -1,10 +1,7 @@
 /** Node's `url` for guests. File URLs hold POSIX paths. */
 import path from 'path-browserify';
 import querystring from 'querystring-es3';
-import type { WithLibrary } from '../library/index.ts';
 import { withCode } from '../node-errors.ts';
-
-declare const raftSim: WithLibrary;
 
 export const { URL, URLSearchParams } = raftSim.library().addresses();
 export type URL = InstanceType<typeof URL>;

@@ -1,10 +1,7 @@
 /** Node's `util` for guests. A member that needs a package loads it when it is first used. */
 import type { InspectOptions } from 'node:util';
 import { invalidType, requireFunction } from '../node-errors.ts';
-import type { WithLibrary } from '../library/index.ts';
 import * as timers from './timers-promises.ts';
-
-declare const raftSim: WithLibrary;
 
 type Callable = (this: unknown, ...args: unknown[]) => unknown;
 
