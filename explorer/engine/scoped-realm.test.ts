@@ -7,7 +7,7 @@ import { scopedRealms } from './scoped-realm.ts';
 test("a server's replacements of built-ins are in place only in its own steps", async () => {
   const entry = write({
     'sim/adapter.ts': `export default () => {
-      console.log(''.localeCompare, +new (new Date(0).constructor)());
+      console.log(''.localeCompare, Iterator.from(Float16Array.of(+new (new Date(0).constructor)())).next().value);
       return { show() {} };
     };`,
   });

@@ -20,7 +20,9 @@ const SHARED =
   NaN Number Object Promise Proxy RangeError ReferenceError Reflect RegExp Set String Symbol SyntaxError
   TypeError URIError Uint16Array Uint32Array Uint8Array Uint8ClampedArray WeakMap WeakSet decodeURI
   decodeURIComponent encodeURI encodeURIComponent escape isFinite isNaN parseFloat parseInt
-  unescape AsyncDisposableStack DisposableStack SuppressedError Temporal`.split(/\s+/);
+  unescape AsyncDisposableStack DisposableStack SuppressedError Temporal Float16Array Iterator`.split(
+    /\s+/,
+  );
 
 export function scopedRealms(evaluate: Evaluator): Realms {
   const shared = Object.fromEntries(SHARED.map((name) => [name, Reflect.get(globalThis, name)]));
