@@ -10,7 +10,8 @@ import { shareWithWorkers } from '../../lib/node/inheritance.ts';
 import { RaftSimError } from '../../lib/errors.ts';
 import { cacheDirectory, findCached, storeCached } from '../toolchain/cache.ts';
 import { compilationKey, compile, type Compilation } from '../toolchain/compile.ts';
-import { findGo, shippedPath } from '../toolchain/go.ts';
+import { findGo } from '../toolchain/go.ts';
+import { packagePath } from '../../lib/node/package-version.ts';
 import {
   findLibrary,
   findWorkspace,
@@ -114,7 +115,7 @@ function adapterCompilation(workspace: Workspace, library: string, minor: Minor)
     target: `${ownPath}/etcd`,
     overlay: new Map(
       ['', 'etcd'].flatMap((folder) =>
-        goFilesIn(join(shippedPath('host/go'), folder))
+        goFilesIn(join(packagePath('host/go'), folder))
           .filter(([name]) => !name.startsWith('api_') || API_FILES[minor].includes(name))
           .map(([name, text]) => [join(root, folder, name), adapted(text, library, ownPath)]),
       ),

@@ -14,7 +14,8 @@ import {
   OUR_FAULT,
   type Compilation,
 } from '../toolchain/compile.ts';
-import { findGo, shippedPath, type GoContext } from '../toolchain/go.ts';
+import { findGo, type GoContext } from '../toolchain/go.ts';
+import { packagePath } from '../../lib/node/package-version.ts';
 import {
   findLibrary,
   findWorkspace,
@@ -171,7 +172,7 @@ export function buildAdapter(request: BuildRequest): Build {
     for (const [name, text] of [...adapter, ['raftsim_main.go', MAIN] as const])
       tree.set(name, text);
     for (const [name, text] of [
-      ...goFilesIn(shippedPath('host/goroutines/guest/sim')),
+      ...goFilesIn(packagePath('host/goroutines/guest/sim')),
       ...sharedFiles('sim'),
     ])
       tree.set(`vendor/${SIM}/${name}`, text);

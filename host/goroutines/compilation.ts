@@ -1,7 +1,8 @@
 /** What all guests have in common when they are compiled to WebAssembly. */
 import { storeCached } from '../toolchain/cache.ts';
 import type { Compilation } from '../toolchain/compile.ts';
-import { shippedPath, type GoContext, type Toolchain } from '../toolchain/go.ts';
+import { type GoContext, type Toolchain } from '../toolchain/go.ts';
+import { packagePath } from '../../lib/node/package-version.ts';
 import { goFilesIn } from '../toolchain/packages.ts';
 import { restructure } from './control-flow.ts';
 import { patchedLibrary } from './runtime-patches.ts';
@@ -24,7 +25,7 @@ export type Insertions = 'none' | 'scheduling' | 'all';
 
 /** Returns the files of guest/shared as part of the package `name`. */
 export function sharedFiles(name: string): readonly (readonly [string, string])[] {
-  return goFilesIn(shippedPath('host/goroutines/guest/shared')).map(([file, text]) => [
+  return goFilesIn(packagePath('host/goroutines/guest/shared')).map(([file, text]) => [
     `shared_${file}`,
     text.replace(/^package host\b/m, `package ${name}`),
   ]);

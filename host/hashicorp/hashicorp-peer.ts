@@ -8,7 +8,7 @@ import { readQuorum } from '../../sim/check/invariants/reads.ts';
 import { buildPeer, type CallMessage } from '../goroutines/goroutine-peer.ts';
 import { GoroutineServer } from '../goroutines/server.ts';
 import type { Kinds } from '../goroutines/messages.ts';
-import { shippedPath } from '../toolchain/go.ts';
+import { packagePath } from '../../lib/node/package-version.ts';
 import { findLibrary, findWorkspace } from '../toolchain/packages.ts';
 import { tokenise } from '../toolchain/tokens.ts';
 import { describeUncalled } from '../toolchain/uncalled.ts';
@@ -220,7 +220,7 @@ export function hashicorpPeer(options: HashicorpOptions = {}): Peer<unknown, Cal
     name,
     directory,
     env,
-    adapter: shippedPath('host/hashicorp/adapter'),
+    adapter: packagePath('host/hashicorp/adapter'),
     application,
     service,
     library: LIBRARY,

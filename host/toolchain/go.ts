@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { RaftSimError } from '../../lib/errors.ts';
 import { describeSystemError } from '../../lib/node/system-errors.ts';
 import { withoutStepTimeout } from '../../lib/node/program-waits.ts';
@@ -143,11 +142,4 @@ export function unsupportedGo({ version }: Pick<Toolchain, 'version'>, why: stri
     message: `${version} is not supported: ${why}`,
     hint: `raft-sim is tested with ${TESTED_RELEASES}. Select one with PATH or GOTOOLCHAIN.`,
   });
-}
-
-/** The absolute path of Go sources that ship with raft-sim, given their path in the project. */
-export function shippedPath(path: string): string {
-  // The package has this module below dist/, and the Go sources outside it.
-  const root = import.meta.url.endsWith('.ts') ? '../../' : '../../../';
-  return fileURLToPath(new URL(root + path, import.meta.url));
 }

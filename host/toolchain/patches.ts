@@ -4,7 +4,8 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { shippedPath, unsupportedGo, type Toolchain } from './go.ts';
+import { unsupportedGo, type Toolchain } from './go.ts';
+import { packagePath } from '../../lib/node/package-version.ts';
 
 /**
  * Text that must occur exactly once, and what replaces it. `$&` is that text. The head of a function,
@@ -46,7 +47,7 @@ export function patchLibrary(
   }
   const all = { 'runtime/raftsim_streams.go': 'host/toolchain/guest/streams.go', ...added };
   for (const [path, own] of Object.entries(all))
-    overlay.set(join(toolchain.root, 'src', path), readFileSync(shippedPath(own), 'utf8'));
+    overlay.set(join(toolchain.root, 'src', path), readFileSync(packagePath(own), 'utf8'));
   return overlay;
 }
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { RaftSimError } from '../../lib/errors.ts';
 import { withoutStepTimeout } from '../../lib/node/program-waits.ts';
 import { cacheKey, findCached, storeCached } from './cache.ts';
-import { shippedPath } from './go.ts';
+import { packagePath } from '../../lib/node/package-version.ts';
 import { applyEdits, closing, tokenise, type Edit } from './tokens.ts';
 
 /** The build copies these files of the parser's package to `dist/tree-sitter`. */
@@ -78,7 +78,7 @@ Parser.init().then(async () => {
 export function parseGo(texts: readonly string[]): readonly (readonly GoNode[])[] {
   const isPackaged = !import.meta.url.endsWith('.ts');
   const folder = isPackaged ? 'dist/tree-sitter' : `node_modules/${PARSER_PACKAGE}/wasm`;
-  const files = PARSER_FILES.map((name) => join(shippedPath(folder), name));
+  const files = PARSER_FILES.map((name) => join(packagePath(folder), name));
   const key = cacheKey([SCRIPT, prepare.toString(), readFileSync(files[2]!), ...texts]);
   const path = findCached(key) ?? storeCached(key, '.json', runParser(files, texts.map(prepare)));
   return (JSON.parse(readFileSync(path, 'utf8')) as Row[][]).map((rows, i) => {
