@@ -1,4 +1,5 @@
 /** Builds the script of a page's worker from the engine, the user's code and the run's schedule. */
+import { withRelativeFile } from '../../lib/portable-paths.ts';
 import { thisEngine } from '../../project/files/this-engine.ts';
 import { originOf, loadedUnderTest } from '../../project/config/under-test.ts';
 import { loadedGuests, standIns } from '../../host/realm/loaded-guests.ts';
@@ -33,7 +34,7 @@ export async function engineScript(
   if ('why' in bundled) return bundled;
   const input: EngineInput = {
     engine: thisEngine(),
-    peer: originOf(peer),
+    peer: withRelativeFile(originOf(peer)),
     schedule,
     commands: code.commands ?? [],
   };
