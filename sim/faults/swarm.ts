@@ -14,7 +14,7 @@ import {
 } from '../schedule/config.ts';
 import { Sequence, seedOf, type Seed, type SeedLike } from '../random/choose.ts';
 import { maxPermanentFailures, withLost } from '../schedule/lost-for-good.ts';
-import type { Fault, FaultKind } from '../schedule/fault.ts';
+import { COMMON_FAULTS, type Fault, type FaultKind } from '../schedule/fault.ts';
 import { drawPartition } from './partition-shapes.ts';
 import { argumentsOf } from '../../lib/arguments.ts';
 
@@ -31,7 +31,7 @@ export interface SwarmOptions {
 
 /** All faults that apply to every peer. `adaptToPeer` adds those that need optional inputs. */
 export const EVERYTHING: SwarmOptions = {
-  faults: ['crash', 'pause', 'slow', 'stall-disk', 'partition', 'clog', 'skew-clock', 'jump-clock'],
+  faults: COMMON_FAULTS,
   lossyNetwork: true,
   lossyDisk: true,
   adversaries: true,

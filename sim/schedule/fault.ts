@@ -54,3 +54,15 @@ export type Fault =
     });
 
 export type FaultKind = Fault['kind'];
+
+/** The kinds that apply to every peer. The others need an optional input. */
+export const COMMON_FAULTS = [
+  'crash',
+  'pause',
+  'slow',
+  'stall-disk',
+  'partition',
+  'clog',
+  'skew-clock',
+  'jump-clock',
+] as const satisfies readonly FaultKind[];

@@ -172,8 +172,15 @@ describe('the shrunk schedule', () => {
       config.peers < 3 ||
       config.network.lossPpm === 0 ||
       !faults.some((fault) => fault.kind === 'partition' && fault.links.length >= 4);
-    // Other starts may end in a partition whose four links need a fourth server.
-    const { counterexample } = await checkProperty(fc.property(schedules(), fails), { seed: 3 });
+    // Other partitions may need their fourth server.
+    const isolatesFirst = ({ kind, shape, links }) =>
+      kind !== 'partition' || (shape === 'isolate' && links.every((link) => link.includes(1)));
+    const start = (await fc.sample(schedules(), { seed: 1, numRuns: 1_000 })).find(
+      (each) => !fails(each) && each.config.peers > 3 && each.faults.every(isolatesFirst),
+    );
+    const { counterexample } = await checkProperty(fc.property(schedules(), fails), {
+      examples: [[start]],
+    });
     const empty = emptySchedule();
     const [{ config, faults }] = counterexample!;
     const { network } = config;
