@@ -118,10 +118,8 @@ test.each([
   expect(await loading("export { value } from 'some';", code)).toBe(7);
 });
 
-test('only a package may catch its use of `localStorage`', async () => {
-  const code = 'exports.value = () => { try { return localStorage.length; } catch { return 7; } };';
-  expect(await loading("export { value } from 'some';", code)).toBe(7);
-  await expect(loading(code)).rejects.toMatchObject({ code: 'E_USAGE', path: 'localStorage' });
+test('`localStorage` is undefined, as in Node', async () => {
+  expect(await loading('exports.value = () => localStorage?.length ?? 7;')).toBe(7);
 });
 
 test('a package may catch its call of a computed name', async () => {

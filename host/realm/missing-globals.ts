@@ -9,7 +9,7 @@ const MISSING = `Blob BroadcastChannel ByteLengthQueuingStrategy CloseEvent Comp
   ReadableStreamDefaultController ReadableStreamDefaultReader Request Response Storage SubtleCrypto
   TextDecoderStream TextEncoderStream TransformStream TransformStreamDefaultController URL
   URLPattern URLSearchParams WeakRef WebSocket WritableStream WritableStreamDefaultController
-  WritableStreamDefaultWriter fetch localStorage navigator sessionStorage`.split(/\s+/);
+  WritableStreamDefaultWriter fetch navigator sessionStorage`.split(/\s+/);
 
 /** The missing globals that a script mentions. A getter would mislead a test with `in`. */
 export function watchedGlobals(script: string): string[] {
