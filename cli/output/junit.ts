@@ -27,7 +27,8 @@ export function formatJunit(report: CampaignReport, startedAt: Date): string {
   const cases = buildCases(report);
   const failing = cases.filter(({ failures }) => failures.length > 0).length;
   // Whatever is not a pass must show as a failure or an error, even if no case explains it.
-  const isUndecided = verdict !== 'passed' && (verdict !== 'failed' || failing === 0);
+  const isUndecided =
+    verdict !== 'passed' && (verdict !== 'failed' || failing === 0 || problems.length > 0);
   const seconds = (elapsedMs / 1_000).toFixed(3);
   const xml = xmlBuilder().create({
     version: '1.0',
