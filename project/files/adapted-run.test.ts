@@ -41,6 +41,7 @@ test.each([
   { votedFor: null },
   { role: null },
   { term: NaN },
+  { progress: [null, null, { matchIndex: Object.create(null), nextIndex: 1 }, null] },
   { log: undefined },
   { progress: { 2: { matchIndex: 5, nextIndex: 6 } } },
 ])('the failure of a view with %j has a file that opens', (malformed) => {

@@ -13,7 +13,7 @@ import { NEW_SERVER, serverFacts } from './server-facts.ts';
 const MAX_DECISIONS = 10_000;
 const MAX_DIAGNOSED = 300;
 
-/** The longest message that is stored, in characters. */
+/** The longest message or other fact that is stored, in characters. */
 const MAX_FIELDS_LENGTH = 2_000;
 
 /** Runs the decisions of a failure, and returns their facts. No step of a stall is marked as faulty. */
@@ -58,5 +58,6 @@ export function factsOf(peer: Peer, schedule: Schedule, isStall = false): RunFac
 
 /** The view that violates the contract may hold anything, and a file with such a fact would not open. */
 function isFact(value: unknown): boolean {
-  return typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
+  if (typeof value === 'string') return value.length <= MAX_FIELDS_LENGTH;
+  return typeof value === 'boolean' || Number.isFinite(value);
 }

@@ -20,7 +20,7 @@ export function serverFacts({ id, up, view, disk, service }: Node): ServerFacts 
   if (!up) return { ...NEW_SERVER, role: 'down' };
   const { role, term, votedFor, commitIndex, log, progress } = view;
   const matches = Array.from(progress ?? [], (each, other) =>
-    other === id ? 0 : (each?.matchIndex ?? 0),
+    other !== id && typeof each?.matchIndex === 'number' ? each.matchIndex : 0,
   );
   return {
     role,
