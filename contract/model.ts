@@ -37,7 +37,8 @@ export interface Operation<I = unknown, O = unknown> {
  * instances. An output that cannot be compared is refused with RaftSimError E_USAGE.
  *
  * The check skips states that it has seen before. With many keys it becomes slow, unless the model has `part`.
- * With `nextStates`, two Maps or Sets in another order count as different states, so prefer a sorted list.
+ * If a history is too hard to decide, its rejection may assume that the model ignores the order of its Maps and
+ * Sets, and then says so. With `nextStates`, two Maps or Sets in another order count as different states, so prefer a sorted list.
  *
  * @example
  * const counter: Model<number, 'add' | 'get', number> = {

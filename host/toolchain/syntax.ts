@@ -132,7 +132,7 @@ export function requireWholeTree(
     source: `${name}:${line}`,
     found: 'valid Go that raft-sim cannot parse',
     expected: 'syntax that it knows, because it must find every lock',
-    hint: 'Write the code that begins in this line in another way, and report it as a bug of raft-sim.',
+    hint: 'Run gofmt on the file. If that does not help, write this code in another way, and report it as a bug of raft-sim.',
   });
 }
 

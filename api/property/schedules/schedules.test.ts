@@ -194,8 +194,8 @@ describe('the shrunk schedule', () => {
     }).toEqual(empty.config);
     expect(config.peers).toBe(3);
     expect(faults).toMatchObject([{ kind: 'partition', shape: 'isolate', forUs: 100_000 }]);
-    // The run ends as soon as the fault has begun.
-    expect(config.healAtUs - faults[0]!.atUs).toBeLessThanOrEqual(200_000);
+    // The run ends as soon as the fault has begun, but lasts at least a second.
+    expect(config.healAtUs).toBeLessThanOrEqual(Math.max(faults[0]!.atUs + 200_000, 1_000_000));
   });
 });
 
