@@ -37,7 +37,7 @@ nightlyTest.each<[string, Record<string, number[]>]>([
   [
     'Fresh Reads',
     {
-      'read-before-own-commit': [2, 10, 15],
+      'read-before-own-commit': [10, 15, 17],
       'read-quorum-one-short': [1, 2, 3],
       'read-at-follower': [1, 2, 3],
       'lease-until-step-down': [2, 3, 4],

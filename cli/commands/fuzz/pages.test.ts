@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import type { CampaignReport } from '../../../project/config/reporter.ts';
 import { run, type Outcome } from '../../../test/command-line.ts';
@@ -81,7 +81,10 @@ describe('raft-sim fuzz --report', () => {
     const text = readFileSync(join(report, name), 'utf8');
     expect(readFileSync(join(failures, name), 'utf8')).toBe(text);
     const { failures: told } = JSON.parse(readFileSync(json, 'utf8')) as CampaignReport;
-    expect(told[0]!.shrunk).toMatchObject({ decisions: 3, file: join(failures, name) });
+    expect(told[0]!.shrunk).toMatchObject({
+      decisions: 3,
+      file: relative('.', join(failures, name)),
+    });
   });
 
   ciTest('reports that nothing failed', async () => {
