@@ -203,7 +203,7 @@ test('states that differ only in which timer outlasts a lease are distinct', () 
     [2, 1],
   ];
   const differ = (peer: typeof raft): boolean => {
-    const options = { ...BOUNDS, interchangeable: false, invariants: [] };
+    const options = { ...BOUNDS, interchangeable: false };
     const engine = new Engine(peer, plainConfig(2), options);
     const { state: initial } = engine.initial();
     const [one, other] = orders.map((order) =>

@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { PeerId } from '../../contract/index.ts';
 import { describeExpected } from '../../record/format/checks.ts';
+import { withInvariants } from '../../scenarios/resolve-subject.ts';
 import { crashBase } from '../../search/crash-points/base.ts';
 import { findCrashPoints, sampleEvenly } from '../../search/crash-points/find.ts';
 import { CrashTrials } from '../../search/crash-points/trials.ts';
@@ -184,16 +185,18 @@ nightlyTest(
 
 describe('every order of events', () => {
   const bounds = { depth: 20, maxStates: 10_000, crashes: 0, proposals: 2, timeouts: 0 };
-  const options = { ...bounds, interchangeable: false, invariants: [usedInTurn] };
+  const options = { ...bounds, interchangeable: false };
+  const search = (peer) =>
+    searchExhaustively(withInvariants('test', peer, [usedInTurn]), plainConfig(3), options);
 
   test('never uses an expired loan', () => {
-    const { verdict, levels } = searchExhaustively(lending, plainConfig(3), options);
+    const { verdict, levels } = search(lending);
     expect([verdict, levels.length]).toEqual(['exhausted', 13]);
   });
 
   test('uses an expired loan if the lease timer is an ordinary timer', () => {
     const late = { ...lending, timer: () => null };
-    const { violation, schedule } = searchExhaustively(late, plainConfig(3), options);
+    const { violation, schedule } = search(late);
     expect([violation?.code, schedule?.decisions?.length]).toEqual(['late', 9]);
   });
 });
