@@ -106,12 +106,7 @@ function checkAudience(step: AuditedStep, fail: Failing): void {
     (id) => id !== config.id,
   );
   const recipients = step.emitted('send').map(({ to }) => to);
-  // With a bound on bytes, the first entry may have to wait.
-  const mayWait = !step.led && config.noopOnElection && (step.options.maxInflightBytes ?? 0) > 0;
-  if (
-    recipients.length > members.length ||
-    !(mayWait || members.every((id) => recipients.includes(id)))
-  )
+  if (recipients.length > members.length || !members.every((id) => recipients.includes(id)))
     fail(step, 'wrong-audience');
 }
 
@@ -172,8 +167,10 @@ function hasRoom(
 ): boolean {
   if (link.snapshot > 0 || link.inflight >= (link.isProbing ? 1 : config.maxInflight)) return false;
   const { maxInflightBytes = 0 } = options;
+  // The entries below a probe have not been sent.
   return (
     maxInflightBytes === 0 ||
+    link.isProbing ||
     isWithin(maxInflightBytes - 1, after.log, after.progress![to]!.matchIndex + 1, next)
   );
 }
