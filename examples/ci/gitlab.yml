@@ -1,7 +1,7 @@
 # .gitlab-ci.yml: a sharded campaign with one report, which merge requests show. A scheduled
 # pipeline runs new seeds each night, and publishes a page of trends.
 default:
-  image: node:24
+  image: node:26
   before_script:
     - npm ci
 
