@@ -10,6 +10,13 @@ export function toLine(record) {
   return `\n${crc32(text)} ${text}\n`;
 }
 
+/** Reads a file that was renamed into place with one record. It has no torn end, so a bad sum is damage. */
+function fromLine(line) {
+  const record = JSON.parse(line.slice(line.indexOf(' ') + 1));
+  if (toLine(record) !== line) throw new Error('a file is damaged');
+  return record;
+}
+
 /**
  * Opens a file for appending, cuts off a torn end, and passes the other records to `take`. A record may
  * say in `synced` how much of the file was durable before it. By default, all was.
@@ -93,11 +100,11 @@ export class Renamed {
     this.directory = fs.openSync('/', 'r');
     fs.fsyncSync(this.directory);
     if (!fs.existsSync('/state')) return { ...EMPTY, log: [] };
-    return JSON.parse(fs.readFileSync('/state', 'utf8'));
+    return fromLine(fs.readFileSync('/state', 'utf8'));
   }
 
   save({ term, votedFor, snapshot, log }) {
-    const text = JSON.stringify({ term, votedFor, snapshot, log });
+    const text = toLine({ term, votedFor, snapshot, log });
     fs.writeFileSync('/state.tmp', text, { flush: true });
     fs.renameSync('/state.tmp', '/state');
     fs.fsyncSync(this.directory);
@@ -107,7 +114,7 @@ export class Renamed {
 const read = (path) =>
   disk
     .readFile(path, 'utf8')
-    .then(JSON.parse, (error) => (error.code === 'ENOENT' ? null : Promise.reject(error)));
+    .then(fromLine, (error) => (error.code === 'ENOENT' ? null : Promise.reject(error)));
 
 /** Files for the vote and the snapshot, and short segments that are named after their snapshot. */
 export class Segments {
@@ -134,12 +141,12 @@ export class Segments {
   }
 
   async save({ hasVote, hasSnapshot, term, votedFor, snapshot, first, entries, log }) {
-    if (hasVote) await replace('/vote', JSON.stringify({ term, votedFor }));
+    if (hasVote) await replace('/vote', toLine({ term, votedFor }));
     if (!hasSnapshot) return entries.length > 0 && this.add({ first, entries });
     await this.file?.close();
     Object.assign(this, { base: snapshot.index, count: 0, file: undefined });
     await this.add({ first: snapshot.index + 1, entries: log });
-    await replace('/snapshot', JSON.stringify(snapshot));
+    await replace('/snapshot', toLine(snapshot));
     await this.removeOthers();
   }
 
