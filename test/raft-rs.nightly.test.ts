@@ -51,8 +51,8 @@ const isRun = process.env['RAFT_RS_TESTS'] === '1' || spawnSync('cargo', ['-V'])
   });
 
   test.each([
-    [6, 'Peer Contract'],
-    [169, 'Liveness After Heal'],
+    [27, 'Peer Contract'],
+    [90, 'Liveness After Heal'],
   ])('without them, seed %d violates %s', async (seed, property) => {
     expect((await fuzz('plain', `${seed}..${seed}`)).failures).toMatchObject([{ property }]);
   });
