@@ -56,8 +56,8 @@ test.each([
   }
   process.env = environment;
   const [, merge = ['merge', 'results']] = commandsOf(name, 1).filter((each) => !isNightly(each));
-  const { code, out } = await runIn({}, ...merge.map((word) => inFolder(word)));
-  expect([code, out]).toEqual([0, expect.stringContaining('PASS: no invariant was violated')]);
+  const { code, printed } = await runIn({}, ...merge.map((word) => inFolder(word)));
+  expect([code, printed]).toEqual([0, expect.stringContaining('PASS: no invariant was violated')]);
 });
 
 test.each(['github-nightly.yml', 'gitlab.yml'])('%s, two nights', async (name) => {

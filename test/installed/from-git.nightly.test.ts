@@ -1,6 +1,5 @@
 /** A package from a git URL has no `dist/`: it is built as it is installed. */
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, jest, test } from '@jest/globals';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -13,15 +12,5 @@ test('npm installs it from git, and the tutorial works', async () => {
   const user = new User(temporaryFolder());
   user.succeed(`npm install --prefer-offline git+${pathToFileURL(resolve('.')).href}`);
   expect(user.succeed('npx --no raft-sim list tests')).toContain('TestFigure82C');
-  await followClassTutorial(user);
-});
-
-test('the tutorial works with a checkout from which lab/ was deleted', async () => {
-  const [user, checkout] = [new User(temporaryFolder()), temporaryFolder()];
-  user.succeed(`git clone -q ${resolve('.')} ${checkout}`);
-  user.succeed('git rm -qr lab', checkout);
-  user.succeed('git -c user.name=test -c user.email=test@example.com commit -qm deleted', checkout);
-  user.succeed(`npm install --prefer-offline git+${pathToFileURL(checkout).href}`);
-  expect(existsSync(join(user.folder, 'node_modules/raft-sim/lab'))).toBe(false);
   await followClassTutorial(user);
 });

@@ -35,7 +35,7 @@ const USES = [
   ],
   ['@noble/hashes', 'sha2.js', '[...m.sha512(new Uint8Array(200))]'],
   ['@jridgewell/sourcemap-codec', 'dist/sourcemap-codec.mjs', "m.decode('AAAA,IAAM;AACN')"],
-  ['commander', 'lib/help.js', "new m.default.Help().boxWrap('word '.repeat(30), 40)"],
+  ['commander', 'lib/help.js', "new m.Help().boxWrap('word '.repeat(30), 40)"],
   ['path-browserify', 'index.js', "m.default.relative('/a/b/../c', '/a/d')"],
 ] as const;
 
