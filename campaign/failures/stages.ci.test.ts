@@ -81,17 +81,20 @@ async function fromFirstFailure({ cwd, run }, options) {
   return run(`fuzz --seeds ${/in seed \S+:(\d+)/.exec(out)[1]}..100 ${options}`);
 }
 
-nightlyTest.each(['full-cache', 'refused-snapshot', 'no-backoff', 'hung-caller'])(
-  'the stall %s of a class takes three whole runs',
-  async (name) => {
-    const { read, ...planted } = await project(`class/liveness/${name}`);
-    const { code, out } = await fromFirstFailure(planted, '--jobs 1');
-    expect([code, read('long').length]).toEqual([1, 3]);
-    expect(out).toMatch(/raft\.ts:\d+/);
-  },
-);
+// For a full cache, one candidate of the shrinker also lasts until its horizon.
+nightlyTest.each([
+  ['full-cache', 4],
+  ['refused-snapshot', 3],
+  ['no-backoff', 3],
+  ['hung-caller', 3],
+])('the stall %s of a class takes %d whole runs', async (name, runs) => {
+  const { read, ...planted } = await project(`class/liveness/${name}`);
+  const { code, out } = await fromFirstFailure(planted, '--jobs 1');
+  expect([code, read('long').length]).toEqual([1, runs]);
+  expect(out).toMatch(/raft\.ts:\d+/);
+});
 
-nightlyTest('the stall of an HTTP program takes four whole runs, and no later seed', async () => {
+nightlyTest('the stall of an HTTP program takes seven whole runs, and no later seed', async () => {
   const cwd = temporaryFolder();
   cpSync('examples/express', cwd, { recursive: true });
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
@@ -100,7 +103,8 @@ nightlyTest('the stall of an HTTP program takes four whole runs, and no later se
   const { read, ...planted } = observed(cwd, LONG.class, "import raft from './peer.ts';");
   const { code, out } = await fromFirstFailure(planted, '--servers 3 --jobs 1');
   // The fourth explains the original run, so that the report need not wait for the slow shrink.
-  expect([code, read('long').length]).toEqual([1, 4]);
+  // Three more tell whether the stall needs a power loss or a silent server.
+  expect([code, read('long').length]).toEqual([1, 7]);
   expect(out).toMatch(/replicate server\.js:\d+.* 1 run violated/s);
 });
 
