@@ -44,8 +44,8 @@ function meetingsOf(peer, last, options = {}) {
 }
 
 test.each(leading(Object.keys(PURE), 0, 3))('%s rejoins', (name) => {
-  // A Raft with a clock gets only timed runs, which seldom empty a disk. The first such seed is 58.
-  const check = name === 'a Raft with leases on a clock' ? 58 : 10;
+  // A Raft with a clock gets only timed runs, which seldom empty a disk. The first such seed is 34.
+  const check = name === 'a Raft with leases on a clock' ? 34 : 10;
   expect(meetingsOf(PURE[name](), sized({ check, nightly: 2_000 })).emptied).toBeGreaterThan(0);
 });
 
