@@ -16,6 +16,9 @@ const PATCHES: Patches = {
       'func casgstatus(gp *g, oldval, newval uint32) {',
       '$& if SimStarted && gp.atomicstatus.CompareAndSwap(oldval, newval) { return };',
     ],
+    // Only the goroutine that collects garbage runs, until it has also swept the heap.
+    ['func schedEnabled(gp *g) bool {', '$& if gp == simCollector { return true };'],
+    ['func schedEnableUser(enable bool) {', '$& if simCollector != nil { return };'],
     // There is no other thread to wake.
     ['func wakep() {', '$& if SimStarted { return };'],
     // There is nobody to steal from, and trying is slow.
@@ -47,6 +50,9 @@ const PATCHES: Patches = {
       'func walltime() (sec int64, nsec int32) {',
       '$& now := SimEpoch + SimNow; return now / 1e9, int32(now % 1e9) }; func unusedWalltime() (int64, int32) {',
     ],
+  ],
+  'runtime/mgc.go': [
+    ['case gcTriggerHeap:', '$& if SimStarted { simCollect(); return false };'],
   ],
   // The scavenger's timer would make the run depend on allocations.
   'runtime/mgcscavenge.go': [['func (s *scavengerState) wake() {', '$& if SimNow > 0 { return };']],

@@ -58,6 +58,17 @@ describeWithGo('a solution in Go', () => {
     expect(await cli('fuzz', '--runs', '8', '--jobs', '1')).toMatchObject({ code: 0 });
   });
 
+  // A goroutine that ran during a collection could write into another one's unfinished output.
+  test('may allocate more than all its memory in one step, and is not preempted by that', async () => {
+    const wastes = `hasRun := false
+	go func() { hasRun = true }()
+	for range [4200]int{} { rf.snapshot = make([]byte, 1<<20) }
+	panic(map[bool]string{true: "preempted", false: "undisturbed"}[hasRun])`;
+    expect((await solution(killing(wastes))('replay', ONE_CRASH)).text).toContain(
+      'stopped with panic: undisturbed',
+    );
+  });
+
   test('is not killed if the type that Make returns has no Kill', async () => {
     const narrow = 'interface { Start(Command) (int, int, bool); GetState() (int, bool) }';
     const cli = solution([

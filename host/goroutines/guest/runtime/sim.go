@@ -3,7 +3,7 @@
 //
 // The choices must not depend on allocations, or a new Printf would change a failing run. So each
 // use of randomness has its own stream, every step reseeds the streams, and garbage is collected
-// only between steps.
+// only between steps, unless one step allocates without bounds.
 
 package runtime
 
@@ -29,14 +29,14 @@ var (
 	simWaiter    *g
 	simObserver  *g
 	simFavourite *g
+	simCollector *g
 	simUntil     int64
 	simNextTimer int64
 )
 
-// SimInit leaves garbage collection to the host, unless one step allocates without bounds.
+// SimInit leaves garbage collection to the host and to simCollect.
 func SimInit() {
 	setGCPercent(-1)
-	setMemoryLimit(256 << 20)
 	debug.adaptivestackstart, debug.gcshrinkstackoff = 0, 1
 	// Growing the stack of each RPC handler would cost more than the handler.
 	startingStackSize = 8 << 10
@@ -114,6 +114,23 @@ func SimTop() uintptr { return bloc }
 // SimHasGarbage reports whether the heap has grown enough to be worth a collection.
 func SimHasGarbage() bool {
 	return gcController.heapLive.Load() > 2*gcController.heapMarked+12<<20
+}
+
+// simCollect collects the garbage of a step that has allocated a great deal. No other goroutine of
+// the program runs meanwhile, because the guest's own code relies on never being preempted.
+//
+//go:yeswritebarrierrec
+func simCollect() {
+	gp := getg()
+	isFull := gcController.heapLive.Load() > 2*gcController.heapMarked+256<<20
+	if !isFull || gp != gp.m.curg || gp.m.locks > 0 || gp.m.preemptoff != "" || simCollector != nil {
+		return
+	}
+	schedEnableUser(false)
+	simCollector = gp
+	GC()
+	simCollector = nil
+	schedEnableUser(true)
 }
 
 // SimExit reports a call of os.Exit, such as that of log.Fatal, with a stack trace.
