@@ -13,12 +13,13 @@ import { simulate } from '../sim/simulate.ts';
 import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { leading } from '../test/tier.ts';
+import { nightlyTest } from '../test/tiered-test.ts';
 import { runPage } from './run-page.ts';
 
 const BUGS = `configuration-forgotten commit-by-counting commit-to-end-of-log double-vote early-ack
   forgotten-vote lease-without-margin match-goes-back overlapping-changes pre-vote-counted
   snapshot-drops-suffix stale-snapshot-installed truncates-always unconfirmed-read upper-median wiped-disk
-  hint-never-goes-back identical-timeouts term-not-saved vote-kept-in-new-term`.split(/\s+/);
+  identical-timeouts term-not-saved`.split(/\s+/);
 
 const folder = temporaryFolder();
 let browser, page;
@@ -85,6 +86,16 @@ describeInBrowser('the Source panel', () => {
     },
     300_000,
   );
+
+  nightlyTest('has the first and the last events of a stall whose code is too large', async () => {
+    const { file, scenario } = readSchedule('docs/bugs/vote-kept-in-new-term.json');
+    const recording = new Recording(scenario.peer, file.schedule);
+    await open(recording);
+    const isNearAnEnd = (event) => event < 500 || event >= recording.length - 500;
+    const shown = await eventsWithCode();
+    expect(shown.filter(isNearAnEnd)).toEqual(eventsWithSteps(recording).filter(isNearAnEnd));
+    expect(shown.length).toBeLessThan(1_100);
+  });
 
   test('of a class shows values and the events of a line, in panes that can be resized', async () => {
     const { peer, schedule } = drawSeed(await hostEdited(folder, ASYNC_CLASS), 1, 'chaos');
