@@ -66,7 +66,7 @@ const OLD_FINDINGS: readonly Finding[] = [
   ['auto-leave-by-removed-leader', 15, /panicked: .*nil pointer .*progress\.go:146/],
   ['auto-leave-not-sent', 0, /waited for a timer with its log up to index/],
   ['auto-leave-over-quota', 0, /waited for a timer in a committed joint configuration/],
-  ['auto-leave-twice', 11, /changed the configuration at \d+ while the one at \d+ was not/],
+  ['auto-leave-twice', 18, /panicked: can't leave a non-joint config/],
   ['campaign-during-snapshot', 30, /panicked: unexpected error getting unapplied .*raft\.go:922/],
   ['campaign-with-pending-change', 45, /was elected in term \d+, although it has no vote/],
   ['lost-commit-index', 13, /whose majorities need not overlap/],
