@@ -64,11 +64,11 @@ const FIXED = [
 /** The bugs that this version lacks. `RestoreCommittedLogs` is newer than 1.7.3. */
 const ABSENT = IS_DEBIAN ? LATER : [...FIXED, 'restore-skips-configuration'];
 
-/** The schedules that pass. 1.1.2 has `deposed-replicator`, but takes other steps in its schedule. */
-const PASSING = IS_DEBIAN ? [...ABSENT, 'deposed-replicator'] : ABSENT;
+/** 1.1.2 has these bugs. It takes other steps in the first two schedules, and the third resembles a legal design. */
+const UNSEEN = ['deposed-replicator', 'overtaken-snapshot', 'non-voter-campaigns'];
 
-/** In 1.1.2, this schedule meets another bug before its own. */
-const PREEMPTED = IS_DEBIAN ? { 'overtaken-snapshot': 'non-voter-campaigns' } : {};
+/** The schedules that pass. */
+const PASSING = IS_DEBIAN ? [...ABSENT, ...UNSEEN] : ABSENT;
 
 const fileOf = (name: string): string => join(BUGS, `${name}.json`);
 const scheduleOf = (name: string): Schedule => readForAnyPeer(fileOf(name)).file.schedule;
@@ -128,7 +128,7 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
   const failing = NAMES.filter((name) => !PASSING.includes(name));
 
   test.each(leading(failing, 4, 4))('%s is recognised', (name) => {
-    expect(failureOf(peer, scheduleOf(name))).toBe(`Known defect: ${PREEMPTED[name] ?? name}`);
+    expect(failureOf(peer, scheduleOf(name))).toBe(`Known defect: ${name}`);
   });
 
   // A file would have an explicit restart, and a shorter stall.
