@@ -51,7 +51,7 @@ const PATCHES: Patches = {
       '$& now := SimEpoch + SimNow; return now / 1e9, int32(now % 1e9) }; func unusedWalltime() (int64, int32) {',
     ],
   ],
-  'runtime/mgc.go': [['case gcTriggerHeap:', '$& if SimStarted { simCollect(); return false };']],
+  'runtime/mgc.go': [['case gcTriggerHeap:', '$& if simCollect(); SimStarted { return false };']],
   // The scavenger's timer would make the run depend on allocations.
   'runtime/mgcscavenge.go': [['func (s *scavengerState) wake() {', '$& if SimNow > 0 { return };']],
   'math/rand/rand.go': [

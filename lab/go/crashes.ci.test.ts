@@ -69,6 +69,14 @@ describeWithGo('a solution in Go', () => {
     );
   });
 
+  test('may collect garbage itself while another goroutine fills the memory', async () => {
+    const collects = `go func() { for range [600]int{} { rf.snapshot = make([]byte, 1<<20) } }()
+	go func() { for range [600]int{} { rf.snapshot = make([]byte, 1<<20) } }()
+	runtime.GC()`;
+    const cli = solution([...killing(collects), ['"sync"', '"runtime"\n\t$&']]);
+    expect((await cli('replay', ONE_CRASH)).text).toContain('no invariant was violated');
+  });
+
   test('is not killed if the type that Make returns has no Kill', async () => {
     const narrow = 'interface { Start(Command) (int, int, bool); GetState() (int, bool) }';
     const cli = solution([

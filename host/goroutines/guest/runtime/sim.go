@@ -123,7 +123,9 @@ func SimHasGarbage() bool {
 func simCollect() {
 	gp := getg()
 	isFull := gcController.heapLive.Load() > 2*gcController.heapMarked+256<<20
-	if !isFull || gp != gp.m.curg || gp.m.locks > 0 || gp.m.preemptoff != "" || simCollector != nil {
+	mayBlock := gp == gp.m.curg && gp.m.locks == 0 && gp.m.preemptoff == ""
+	// A goroutine that is starting a collection holds this semaphore, and must go on running.
+	if !isFull || !mayBlock || work.startSema == 0 || simCollector != nil {
 		return
 	}
 	schedEnableUser(false)

@@ -100,7 +100,7 @@ func resume(resumed []chan struct{}) {
 	}
 }
 
-// conclude ends a step at the time until. Garbage is collected only here.
+// conclude ends a step at the time until. Garbage is normally collected here.
 func conclude(until int64) {
 	runtime.SimNow = max(runtime.SimNow, until)
 	if runtime.SimHasGarbage() {
