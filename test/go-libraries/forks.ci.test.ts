@@ -88,7 +88,8 @@ function fuzzFork(template, edits, seeds, flags = '--known baseline.json --max-f
         ],
       ];
       // In a fork's runs, a known bug of the library may violate a check that the baseline lacks.
-      const { out, checks } = await fuzzFork('hashicorp', edits, 20, '--known baseline.json');
+      const { code, out, checks } = await fuzzFork('hashicorp', edits, 20, '--known baseline.json');
+      expect([0, 1]).toContain(code);
       expect(out).toMatch(/seeds 1\.\.20: 20 runs/);
       expect(checks).not.toContain('Peer Contract');
     },
