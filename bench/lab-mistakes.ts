@@ -156,8 +156,12 @@ async function printMistakes(): Promise<void> {
 }
 
 async function printVerdicts(): Promise<void> {
+  // Several tables plant their mistakes in the same solution.
+  const tables = Object.entries(MISTAKE_TABLES).filter(
+    ([, { file }], at, all) => all.findIndex(([, other]) => other.file === file) === at,
+  );
   const subjects = select(
-    Object.entries(MISTAKE_TABLES).flatMap(([solution, { file }]) => {
+    tables.flatMap(([solution, { file }]) => {
       const variants = {
         unchanged: [],
         ...(file === SOLUTION && { ...LEGAL_VARIANTS, ...UNFINISHED }),
