@@ -4,7 +4,7 @@
  */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { TestEnvironment } from 'jest-environment-node';
 import { cpuMs } from './cpu-time.ts';
 import { tierFor } from './tier.ts';
@@ -30,6 +30,8 @@ export default class IsolatedEnvironment extends TestEnvironment {
     symlinkSync(join(tmpdir(), TSX_CACHE), join(folder, TSX_CACHE), 'junction');
     // Must happen before Jest copies `process.env` for the tests.
     process.env['TMPDIR'] = folder;
+    // A failure that one file's campaign has recorded would change what another file's `replay` prints.
+    process.env['XDG_STATE_HOME'] = join(process.env['TEST_PROGRAM']!, 'state', basename(folder));
     super(config, context);
     this.global.process.env['TIER'] = tierFor([context.testPath]);
     this.path = context.testPath;
