@@ -45,7 +45,7 @@ const MISTAKES: readonly (readonly [name: string, code: string, words: string])[
     "new Function('return process')().exit(0);",
     'process.exit was called',
   ],
-  ['kills', 'process.kill(1);', 'process.kill was called'],
+  ['kills', 'process.kill(process.pid);', 'process.kill was called'],
   ['misspells a name', 'fetsh();', 'ReferenceError: fetsh is not defined'],
 ];
 
