@@ -54,6 +54,11 @@ const PATCHES: Patches = {
   'runtime/mgc.go': [['case gcTriggerHeap:', '$& if simCollect(); SimStarted { return false };']],
   // The scavenger's timer would make the run depend on allocations.
   'runtime/mgcscavenge.go': [['func (s *scavengerState) wake() {', '$& if SimNow > 0 { return };']],
+  // Code addresses overlap a heap of over 256 MB, so the collector must not take them for pointers.
+  'reflect/type.go': [['tfn := t.textOff(p.Tfn)', 'tfn := uintptr(t.textOff(p.Tfn))']],
+  'reflect/value.go': [
+    ['ifn := textOffFor(v.typ(), m.Ifn)', 'ifn := uintptr(textOffFor(v.typ(), m.Ifn))'],
+  ],
   'math/rand/rand.go': [
     ['func NewSource(seed int64) Source {', '$& if simIsInitialising() { return simShared{} };'],
   ],

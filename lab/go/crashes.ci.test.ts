@@ -77,6 +77,19 @@ describeWithGo('a solution in Go', () => {
     expect((await cli('replay', ONE_CRASH)).text).toContain('no invariant was violated');
   });
 
+  // WebAssembly's code addresses start at 256 MB, so they can look like pointers into such a heap.
+  test('may free memory at the addresses of its RPC handlers', async () => {
+    const fills = `var kept, wasted = make([]byte, 150<<20), []byte{}
+func init() { for range [1200]int{} { wasted = make([]byte, 1<<20) } }
+$&`;
+    const cli = solution([
+      ...killing('runtime.GC()'),
+      ['"sync"', '"runtime"\n\t$&'],
+      ['func Make(', fills],
+    ]);
+    expect((await cli('replay', ONE_CRASH)).text).toContain('no invariant was violated');
+  });
+
   test('is not killed if the type that Make returns has no Kill', async () => {
     const narrow = 'interface { Start(Command) (int, int, bool); GetState() (int, bool) }';
     const cli = solution([
