@@ -11,7 +11,7 @@ interface Process {
 }
 
 /** A property may give the same cause for a warning hundreds of times. */
-const warned = new Set<string>();
+export const warned = new Set<string>();
 
 export function warnOnce(code: string, text: string): void {
   if (!warned.has(text)) warn(code, text);

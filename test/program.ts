@@ -26,19 +26,25 @@ export interface ProgramOptions {
   readonly cwd?: string;
   /** Runs the sources through tsx, which takes seconds to start. */
   readonly fromSources?: boolean;
-  /** Variables in addition to PATH, TMPDIR and NO_COLOR. */
+  /** Variables in addition to those of {@link environmentOf}. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
 export type Program = ChildProcessByStdio<null, Readable, Readable>;
 
+/** The variables that a command sees. */
+export function environmentOf({ env }: ProgramOptions): NodeJS.ProcessEnv {
+  const { PATH = '', TMPDIR } = process.env;
+  return { PATH, TMPDIR, NO_COLOR: '1', NODE_COMPILE_CACHE: join(PACKAGE, 'compiled'), ...env };
+}
+
 /** Starts `raft-sim ...args`, without colours and without anything on stdin. */
 export function startProgram(args: readonly string[], options: ProgramOptions = {}): Program {
-  const { cwd, fromSources, env } = options;
+  const { cwd, fromSources } = options;
   const program = fromSources === true ? SOURCES : [MAIN];
   return spawn(process.execPath, [...program, ...args], {
     ...(cwd === undefined ? {} : { cwd }),
-    env: { PATH: process.env['PATH'] ?? '', TMPDIR: process.env['TMPDIR'], NO_COLOR: '1', ...env },
+    env: environmentOf(options),
     stdio: ['ignore', 'pipe', 'pipe'],
   });
 }

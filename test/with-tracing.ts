@@ -1,6 +1,6 @@
 /**
- * Restores the tracer that without-tracing.ts replaces. Import this before any other module of the
- * project. A file that does so never runs in a batch.
+ * Restores the tracer that runner/stand-ins/ replaces. Import this before any other module of the
+ * project, in a file that runs in the sandbox.
  */
 import { jest } from '@jest/globals';
 

@@ -12,15 +12,13 @@ if (!/^[1-9]\d*\/[1-9]\d*$/.test(shard)) {
   process.exit(2);
 }
 
-console.log(
-  'Jest counts few suites because most test files run in one batch per worker. A skipped test needs a tool that this machine lacks.',
-);
+console.log('A skipped test needs a tool that this machine lacks.');
 
 // One thread saves the type checker and the linter CPU time, while the tests occupy every core.
 const env = { GOMAXPROCS: '1', GOGC: '400' };
 const staticChecks = shard.startsWith('1/') ? [{ command: 'npm run check:static', env }] : [];
 const tests = {
-  command: `npm test -- --shard ${shard} --reporters default ./test/costliest-tests.cjs`,
+  command: `npm test -- --shard ${shard} --reporters default ./test/runner/costliest-tests.cjs`,
   env: { CPU_TIMES: '1' },
 };
 
@@ -35,5 +33,4 @@ if (left.length > 0) {
   process.exitCode = 1;
 }
 
-const next = { check: 'npm run test:ci', ci: 'npm run test:nightly' }[process.env.TIER ?? 'check'];
-if (next !== undefined) console.log(`To include the slower tests of the next tier, run: ${next}`);
+if (process.env.TIER !== 'ci') console.log('To include the slower tests, run: npm run test:ci');

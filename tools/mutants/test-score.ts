@@ -73,11 +73,12 @@ const trial: Trial = {
   queue: [],
 };
 Reflect.set(globalThis, 'mutantTrial', trial);
-process.env['BATCH'] = '0';
 
 const config = JSON.stringify({
   ...base,
   rootDir: resolve(),
+  // The mutants are built into the modules of the sandbox.
+  testRunner: 'jest-circus/runner',
   testEnvironment: '<rootDir>/tools/mutants/environment.ts',
   // Jest starts once for each file, so this script builds one program for all of them.
   globalSetup: undefined,

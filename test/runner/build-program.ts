@@ -12,6 +12,7 @@ import {
   readFileSync,
   writeFileSync,
 } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 
 /** Copies dist/, so that its source maps still lead to the sources. */
@@ -43,6 +44,7 @@ export default function buildProgram(): void {
   for (const path of ['examples/class/raft.ts', 'examples/python/raft.py'])
     cpSync(path, join(folder, path));
   process.env['TEST_PROGRAM'] = folder;
+  process.env['TEST_SCRATCH'] = mkdtempSync(join(tmpdir(), 'raft-sim-scratch-'));
   // Campaigns in tests must not leave their records in the developer's home directory.
   process.env['XDG_STATE_HOME'] = join(folder, 'state');
 }

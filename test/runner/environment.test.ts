@@ -1,9 +1,10 @@
+// @isolated: it changes the environment.
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import Environment from './environment.ts';
-import { temporaryFolder } from './temporary-folder.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
 
 /** An environment nested in that of this test; its temporary folder replaces ours. */
 function create(): Environment {
@@ -11,7 +12,10 @@ function create(): Environment {
   const context = { console, docblockPragmas: {}, testPath: '/leaky.test.ts' };
   type Arguments = ConstructorParameters<typeof Environment>;
   return new Environment(
-    ...([{ projectConfig, globalConfig: {} }, context] as unknown as Arguments),
+    ...([
+      { projectConfig, globalConfig: { testTimeout: 600_000 } },
+      context,
+    ] as unknown as Arguments),
   );
 }
 

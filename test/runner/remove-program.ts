@@ -2,5 +2,6 @@
 import { rmSync } from 'node:fs';
 
 export default function removeProgram(): void {
-  rmSync(process.env['TEST_PROGRAM']!, { recursive: true, force: true });
+  for (const name of ['TEST_PROGRAM', 'TEST_SCRATCH'])
+    rmSync(process.env[name]!, { recursive: true, force: true });
 }

@@ -6,8 +6,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { TestEnvironment } from 'jest-environment-node';
+import { FOLDER_PREFIX } from '../temporary-folder.ts';
 import { cpuMs } from './cpu-time.ts';
-import { tierFor } from './tier.ts';
+import { guardAgainstHang, stopGuarding } from './hang-guard.ts';
 
 /** tsx's cache of transpiled sources, which all test files share. */
 const TSX_CACHE = `tsx-${process.geteuid?.() ?? ''}`;
@@ -19,6 +20,7 @@ export default class IsolatedEnvironment extends TestEnvironment {
   private readonly path: string;
   private readonly outer: string | undefined;
   private readonly folder: string;
+  private readonly timeoutMs: number;
   private failed = false;
   private hasLoaded = false;
   private chargedMs = cpuMs();
@@ -33,10 +35,11 @@ export default class IsolatedEnvironment extends TestEnvironment {
     // A failure that one file's campaign has recorded would change what another file's `replay` prints.
     process.env['XDG_STATE_HOME'] = join(process.env['TEST_PROGRAM']!, 'state', basename(folder));
     super(config, context);
-    this.global.process.env['TIER'] = tierFor([context.testPath]);
     this.path = context.testPath;
     this.outer = outer;
     this.folder = folder;
+    this.timeoutMs = config.globalConfig.testTimeout!;
+    guardAgainstHang(`The loading of ${this.path}`, this.timeoutMs);
   }
 
   handleTestEvent({
@@ -44,8 +47,11 @@ export default class IsolatedEnvironment extends TestEnvironment {
     test,
   }: {
     readonly name: string;
-    readonly test?: { duration?: number | null };
+    readonly test?: { readonly name: string; duration?: number | null };
   }): void {
+    if (name === 'hook_start') guardAgainstHang(`A hook of ${this.path}`, this.timeoutMs);
+    if (name === 'test_fn_start')
+      guardAgainstHang(`The test '${test!.name}' of ${this.path}`, this.timeoutMs);
     // A test is also charged with the loading and the hooks before it.
     if (name === 'test_done' && process.env['CPU_TIMES'] === '1') {
       const nowMs = cpuMs();
@@ -58,10 +64,14 @@ export default class IsolatedEnvironment extends TestEnvironment {
   }
 
   override async teardown(): Promise<void> {
+    stopGuarding();
     await super.teardown();
     if (this.outer === undefined) delete process.env['TMPDIR'];
     else process.env['TMPDIR'] = this.outer;
-    const left = readdirSync(this.folder).filter((name) => !CACHES.test(name));
+    const left = readdirSync(this.folder).filter(
+      (name) => !CACHES.test(name) && !name.startsWith(FOLDER_PREFIX),
+    );
+    // A process that is still ending, such as one killed by a test, may write once more.
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
     if (left.length > 0 && this.hasLoaded && !this.failed) {
       throw new Error(`${this.path} leaves in the temporary folder: ${left.join(', ')}`);

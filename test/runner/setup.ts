@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { sized } from './tier.ts';
+import { sized } from '../tier.ts';
 
 // Nearly every pass of a test's peer has gaps. A test of this warning replaces `emitWarning`, and so still sees it.
 const emit = process.emitWarning.bind(process);
@@ -12,6 +12,6 @@ const seed = process.env['FC_SEED'] ?? '1';
 
 fc.configureGlobal({
   ...(seed === 'random' ? {} : { seed: Number(seed) }),
-  numRuns: Number(process.env['FC_RUNS'] ?? sized({ check: 30, nightly: 1_000 })),
+  numRuns: Number(process.env['FC_RUNS'] ?? sized(30)),
 });
 fc.installGlobalPlugin(fc.defaultReporter({ includeErrorInReport: true }));
