@@ -1,5 +1,6 @@
 /** Runs a peer as a campaign does, to find false alarms and planted bugs. */
 import { run, type Peer } from '../index.ts';
+import { foundBy } from './found-seed.ts';
 
 export interface Alarm {
   readonly seed: number;
@@ -30,12 +31,9 @@ export function firstAlarm(peer: Peer, count: number, first = 1, scenario?: stri
   return withheld;
 }
 
-/** Tries `likely`, which is at most `count`. Only if that seed passes does this search from 1 to `count`. */
-export function searchAlarm(
-  peer: Peer,
-  likely: number,
-  count: number,
-  scenario?: string,
-): Alarm | null {
-  return firstAlarm(peer, 1, likely, scenario) ?? firstAlarm(peer, count, 1, scenario);
+/** Returns the alarm of a recorded seed of at most `within`. The situation `name` is that the peer does not pass. */
+export function foundAlarm(name: string, within: number, peer: Peer, scenario?: string): Alarm {
+  return foundBy(name, within, (first, last) =>
+    firstAlarm(peer, last - first + 1, first, scenario),
+  );
 }
