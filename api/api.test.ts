@@ -9,9 +9,9 @@ import { fuzz, modernRaft, raft, RaftSimError, run, runSchedule, type Peer } fro
 import { doubleVote } from '../scenarios/bugs/votes.ts';
 import { registerScenario, scenarioNamed } from '../scenarios/index.ts';
 import { peerUnderTest } from '../scenarios/subject.ts';
-import { runProgramAlone } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { ciTest } from '../test/tiered-test.ts';
+import { runInFolder } from '../test/command-in-folder.ts';
 
 // @isolated: registers a scenario.
 
@@ -21,13 +21,13 @@ describe('run', () => {
     expect(out).toContain(run(raft, { seed: 42, servers: 5 }).hash);
   });
 
-  nightlyTest('returns the same run as replay --peer, adapted to that peer', async () => {
+  ciTest('returns the same run as replay --peer, adapted to that peer', async () => {
     const module = join(temporaryFolder(), 'peer.ts');
     writeFileSync(module, `export { modernRaft as default } from 'raft-sim';`);
     for (const scenario of ['portfolio', 'chaos', 'chaos@macros']) {
       const { hash } = run(modernRaft, { seed: 7, servers: 3, scenario });
       const flags = ['--servers', '3', '--scenario', scenario, '--peer', module];
-      expect((await runProgramAlone(['replay', '7', ...flags])).out).toContain(hash);
+      expect((await runInFolder(['replay', '7', ...flags])).out).toContain(hash);
     }
   });
 

@@ -36,4 +36,4 @@ test("a lab solution has the lab's scenario by default, and keeps the failures o
     isRetried: true,
     other: 'adaptive-5',
   });
-}, 120_000);
+});

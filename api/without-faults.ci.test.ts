@@ -9,17 +9,16 @@ import { temporaryFolder } from '../test/temporary-folder.ts';
 import { fuzz } from './fuzz.ts';
 import { expectSafe, runs } from './property/index.ts';
 import { run } from './run.ts';
+import { seedWithoutHeal } from '../test/without-heal.ts';
 
 const SWALLOWED = 'Swallowed  TypeError: id is not a function (adapter.ts:10)';
-/** This run has no heal phase. */
-const PASSING_SEED = 34;
 
 let peer;
 beforeAll(async () => {
   peer = await hostEdited(temporaryFolder(), ASYNC_CLASS, [
     ['rpc: call,', 'rpc: async () => id(),'],
   ]);
-}, 60_000);
+});
 
 test('fuzz() runs its seeds, and `run` repeats the one that fails', () => {
   const { failures, summary } = fuzz(peer, { servers: 2, seeds: [7, 8, 9], shrink: false });
@@ -30,7 +29,7 @@ test('fuzz() runs its seeds, and `run` repeats the one that fails', () => {
 });
 
 test('if no seed fails, fuzz() adds a run without faults of the given size', () => {
-  const result = fuzz(peer, { servers: 2, seeds: [PASSING_SEED], maxFailures: 5 });
+  const result = fuzz(peer, { servers: 2, seeds: [seedWithoutHeal(peer)], maxFailures: 5 });
   expect(result).toMatchObject({ verdict: 'violation', runs: 2, failures: [{ shrunk: null }] });
   const [{ schedule }] = result.failures;
   expect(schedule).toMatchObject({ faults: [], config: { peers: 2, defaultService: true } });

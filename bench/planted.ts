@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { edited, type Bug } from './report-time-bugs.ts';
+import { edited, type Bug } from './template-bugs.ts';
 
 export const PROGRAM = 'node_modules/raft-sim/dist/cli/main.js';
 const TICKS_PER_S = 100;

@@ -17,7 +17,7 @@ import { traceLines } from '../record/exports/trace/print.ts';
 import { compareTrace } from '../record/exports/trace/verify.ts';
 import { Recording } from '../record/recording.ts';
 import { plant } from './planted.ts';
-import { REPAIRS } from './report-time-bugs.ts';
+import { REPAIRS } from './template-bugs.ts';
 
 /** Each of these seeds has a long log, which one server misses. */
 const SEEDS = { pure: 'adaptive-5:4000', class: 'adaptive-5:80', go: 'lab-3:80' };

@@ -2,16 +2,14 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../test/command-line.ts';
 import { readSchedule } from '../project/files/read-schedule.ts';
 import { isJournalWithSeeds } from '../test/kill.ts';
 import { ended, runProgramAlone, startProgram, type Program } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { withoutSpeed } from '../test/timeless.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
-
-jest.setTimeout(300_000);
+import { ciTest } from '../test/tiered-test.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -99,7 +97,7 @@ describe('raft-sim fuzz', () => {
     expect(err).toContain('expected the name of a directory');
   });
 
-  nightlyTest('prints the verdict although the default directory cannot be written', async () => {
+  ciTest('prints the verdict although the default directory cannot be written', async () => {
     writeFileSync(join(directory, 'failures'), 'a file');
     const args = ['fuzz', '--seeds', '2..2', '--scenario', 'canary'];
     const { code, out, err } = await runProgramAlone(args, { cwd: directory });
@@ -109,35 +107,32 @@ describe('raft-sim fuzz', () => {
     expect(code).toBe(1);
   });
 
-  nightlyTest(
-    'stops cleanly when interrupted (exit code 130), with the summary so far',
-    async () => {
-      const child = start([
-        'fuzz',
-        '--time',
-        '10m',
-        '--scenario',
-        'bug-double-vote',
-        '--max-failures',
-        '1000',
-        '--jobs',
-        '1',
-      ]);
-      const outcome = ended(child);
-      // The first failure is printed before its run is counted, and reaches the journal afterwards.
-      const hasSeeds = () =>
-        existsSync(join(directory, 'failures')) &&
-        readdirSync(join(directory, 'failures')).some((name) =>
-          isJournalWithSeeds(join(directory, 'failures', name)),
-        );
-      while (!hasSeeds() && child.exitCode === null) await sleep(20);
-      child.kill('SIGINT');
-      const { code, out } = await outcome;
-      expect(out).toMatch(/seeds 1\.\.[0-9]+: [0-9]+ runs; interrupted/);
-      expect(out).toMatch(/Continue .* fuzz --resume failures\/campaign-[0-9a-f]{16}\.journal$/m);
-      expect(code).toBe(130);
-    },
-  );
+  ciTest('stops cleanly when interrupted (exit code 130), with the summary so far', async () => {
+    const child = start([
+      'fuzz',
+      '--time',
+      '10m',
+      '--scenario',
+      'bug-double-vote',
+      '--max-failures',
+      '1000',
+      '--jobs',
+      '1',
+    ]);
+    const outcome = ended(child);
+    // The first failure is printed before its run is counted, and reaches the journal afterwards.
+    const hasSeeds = () =>
+      existsSync(join(directory, 'failures')) &&
+      readdirSync(join(directory, 'failures')).some((name) =>
+        isJournalWithSeeds(join(directory, 'failures', name)),
+      );
+    while (!hasSeeds() && child.exitCode === null) await sleep(20);
+    child.kill('SIGINT');
+    const { code, out } = await outcome;
+    expect(out).toMatch(/seeds 1\.\.[0-9]+: [0-9]+ runs; interrupted/);
+    expect(out).toMatch(/Continue .* fuzz --resume failures\/campaign-[0-9a-f]{16}\.journal$/m);
+    expect(code).toBe(130);
+  });
 });
 
 describe('raft-sim list', () => {

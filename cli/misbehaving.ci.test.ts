@@ -1,13 +1,9 @@
 /** Peers that hang, exit or exhaust memory. Each must be reported, and must never pass. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { runProgramAlone } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
-import { nightlyTest } from '../test/tiered-test.ts';
-import { leading } from '../test/tier.ts';
-
-jest.setTimeout(300_000);
 
 const directory = temporaryFolder();
 
@@ -46,7 +42,7 @@ const PEERS: readonly (readonly [name: string, code: string, exit: number, words
   ],
 ];
 
-test.each(leading(PEERS, 4, 4))('a peer that %s', async (name, code, exit, words) => {
+test.each(PEERS)('a peer that %s', async (name, code, exit, words) => {
   writeFileSync(join(directory, `${name}.mjs`), `import { raft } from 'raft-sim/raft';\n${code}\n`);
   const commands = [['replay', '1', '--scenario', 'calm']];
   if (/^(?:loops|rejects-later)$/.test(name)) commands.push(['lab', 'TestBasicAgree2B']);
@@ -59,7 +55,7 @@ test.each(leading(PEERS, 4, 4))('a peer that %s', async (name, code, exit, words
   }
 });
 
-nightlyTest.each([
+test.each([
   ['without a pause', 'for (;;);', /.*\n.*It is at .*class\.mjs:5:/],
   // Some versions of Node stop the loop between two iterations, outside the peer's code.
   ['over promises that are kept', 'for (;;) await Promise.resolve();', /, expected steps/],
@@ -108,7 +104,7 @@ test('a slow step is not blamed for the memory that earlier steps have taken', a
   expect(await runProgramAlone(args, { cwd: directory })).toMatchObject({ code: 0 });
 });
 
-nightlyTest.each([
+test.each([
   ['hangs', '2s', 'for (;;);', "still busy with 'timer' after 2"],
   [
     'uses up the memory',
@@ -166,7 +162,7 @@ test('a hosted class that hangs is reported with its line', async () => {
   }
 });
 
-nightlyTest('a peer that is slow is not interrupted', async () => {
+test('a peer that is slow is not interrupted', async () => {
   const code = steps(
     'const end = performance.timeOrigin; for (let k = 0; k < 3e6; k++) c.id + end;',
   );
@@ -176,7 +172,7 @@ nightlyTest('a peer that is slow is not interrupted', async () => {
   expect(ended).toBe(0);
 });
 
-nightlyTest.each([
+test.each([
   ['as it starts', 'true', ['replay', '1']],
   ['after a restart', 'io.storage.term > 0', ['fuzz', '--seeds', '1..20', '--jobs', '2']],
 ])('a class that hides its use of a missing global %s', async (_, condition, command) => {

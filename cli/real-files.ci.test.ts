@@ -7,7 +7,6 @@ import { expect, test } from '@jest/globals';
 import { edit } from '../test/journals.ts';
 import { MAIN, runProgramAlone, type Ended } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
-import { nightlyTest } from '../test/tiered-test.ts';
 
 const SCHEDULE = resolve('test/compatibility/stored/f7a05a6/shrunk.json');
 
@@ -16,7 +15,7 @@ function programIn(cwd: string): (words: string) => Promise<Ended> {
   return (words) => runProgramAlone(words.split(' '), { cwd });
 }
 
-nightlyTest.each([
+test.each([
   ['{}', 20_000_000, 'too many values'],
   ['{"do":"apply","node":1}', 2_000_000, '--max-old-space-size='],
 ])('the decision %s, %d times, is rejected with a heap of 512 MB', (item, count, words) => {
@@ -53,30 +52,26 @@ export default { ...raft, step() {
   expect(out.replaceAll(/\s+/g, ' ')).toContain(', at peer.ts:3:9');
 });
 
-nightlyTest(
-  "a result with the user's invariant is replaced, merges and continues, whatever the line ends",
-  async () => {
-    const cwd = temporaryFolder();
-    const program = programIn(cwd);
-    const source = `import { defineConfig, invariant, raft } from 'raft-sim';
+test("a result with the user's invariant is replaced, merges and continues, whatever the line ends", async () => {
+  const cwd = temporaryFolder();
+  const program = programIn(cwd);
+  const source = `import { defineConfig, invariant, raft } from 'raft-sim';
 const rule = { name: 'My Rule', kind: 'local', statement: 'Holds.', source: 'me', breaches: {} };
 export default defineConfig({ peer: raft, invariants: [invariant({ ...rule, onVote: () => null })] });
 `;
-    const withCrlf = source.replaceAll('\n', '\r\n');
-    const fuzz = 'fuzz --strategy uniform --servers 3 --jobs 1';
-    const shard = `${fuzz} --seeds 1..4 --shard 1/1`;
-    writeFileSync(join(cwd, 'raft-sim.config.ts'), source);
-    expect((await program(shard)).code).toBe(0);
-    writeFileSync(join(cwd, 'raft-sim.config.ts'), withCrlf);
-    expect((await program(shard)).err).toContain('a completed result is not reused');
+  const withCrlf = source.replaceAll('\n', '\r\n');
+  const fuzz = 'fuzz --strategy uniform --servers 3 --jobs 1';
+  const shard = `${fuzz} --seeds 1..4 --shard 1/1`;
+  writeFileSync(join(cwd, 'raft-sim.config.ts'), source);
+  expect((await program(shard)).code).toBe(0);
+  writeFileSync(join(cwd, 'raft-sim.config.ts'), withCrlf);
+  expect((await program(shard)).err).toContain('a completed result is not reused');
 
-    // Released versions hashed the bytes.
-    const released = createHash('sha256').update(`raft-sim.config.ts\0${withCrlf}`).digest('hex');
-    const [name, ...others] = readdirSync(join(cwd, 'results'));
-    expect(others).toEqual([]);
-    edit(join(cwd, 'results', name!), ['peer', 'code'], released.slice(0, 16));
-    expect((await program('merge results')).code).toBe(0);
-    expect((await program(`${fuzz} --since results --time 1ms`)).err).toContain('from seed 5');
-  },
-  60_000,
-);
+  // Released versions hashed the bytes.
+  const released = createHash('sha256').update(`raft-sim.config.ts\0${withCrlf}`).digest('hex');
+  const [name, ...others] = readdirSync(join(cwd, 'results'));
+  expect(others).toEqual([]);
+  edit(join(cwd, 'results', name!), ['peer', 'code'], released.slice(0, 16));
+  expect((await program('merge results')).code).toBe(0);
+  expect((await program(`${fuzz} --since results --time 1ms`)).err).toContain('from seed 5');
+});

@@ -2,11 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { projectWith } from '../test/linked-project.ts';
 import { runProgramAlone } from '../test/program.ts';
-
-jest.setTimeout(120_000);
 
 test("no command sends the escape codes in an invariant's name to a pipe or a log", async () => {
   const cwd = projectWith({

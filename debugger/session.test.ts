@@ -9,7 +9,7 @@ import { parsePredicate } from '../record/predicates/predicate.ts';
 import { Session, type Line } from './session.ts';
 import { drawn, SOME_RUNS } from '../record/testing.ts';
 import { leading, sized } from '../test/tier.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 const sessions = leading(SOME_RUNS, 3, 3).map(([scenario, seed, peers, most]) => {
   const { peer, schedule } = drawn(scenario, seed, peers, most);
@@ -58,7 +58,7 @@ describe.each(sessions)('session properties: $name', ({ session, peer, schedule 
           }
         }
       }),
-      { numRuns: sized({ check: 5, nightly: 15 }) },
+      { numRuns: sized(5) },
     );
   });
 
@@ -134,7 +134,7 @@ function possible(session: Session, make: () => Line): ReturnType<typeof make> |
 }
 
 describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
-  nightlyTest(
+  ciTest(
     'a branch leaves its parent unchanged, shares its history, and replays from a file',
     async () => {
       const { recording } = session;
@@ -166,7 +166,7 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
           expect(again.result.hash).toBe(result.hash);
           expect(again.result.violation).toEqual(result.violation);
         }),
-        { numRuns: sized({ check: 4, nightly: 40 }) },
+        { numRuns: sized(4) },
       );
     },
   );
@@ -190,7 +190,7 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
         expect(branch.decisions.slice(0, 20)).toEqual(recording.decisions.slice(0, 20));
         expect(branch.result.inapplicable).toEqual([]);
       }),
-      { numRuns: sized({ check: 3, nightly: 6 }) },
+      { numRuns: sized(3) },
     );
   });
 
@@ -203,7 +203,7 @@ describe.each(sessions)('branch properties: $name', ({ session, peer }) => {
         const all = session.enabled();
         if (all.length > 0) session.choose(which % all.length);
       }),
-      { numRuns: sized({ check: 4, nightly: 12 }) },
+      { numRuns: sized(4) },
     );
   });
 });

@@ -1,3 +1,4 @@
+// @isolated: it needs the real tracer.
 /** The page in a real browser. */
 // oxlint-disable-next-line import/no-unassigned-import -- it restores the source tracer
 import '../test/with-tracing.ts';
@@ -17,8 +18,6 @@ import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { terse } from '../test/peers/terse.ts';
 import { expectReadable } from '../test/readable-page.ts';
-import { tierOf } from '../test/tier.ts';
-import { nightlyTest } from '../test/tiered-test.ts';
 
 const COMMANDS = [{ label: 'Step', text: 'raft-sim debug 2 --at {at}' }];
 
@@ -107,7 +106,7 @@ function numberOf(page: Page, expression: string): Promise<number> {
   return page.evaluate<number>(expression);
 }
 
-const THEMES: ('light' | 'dark')[] = tierOf() === 'nightly' ? ['light', 'dark'] : ['light'];
+const THEMES: ('light' | 'dark')[] = ['light', 'dark'];
 
 describeInBrowser('the explorer', () => {
   beforeAll(async () => {
@@ -204,7 +203,7 @@ describeInBrowser('the explorer', () => {
     expect(await numberOf(page, loaded)).toBe(0);
   });
 
-  nightlyTest('opens at the start if there is no violation', async () => {
+  test('opens at the start if there is no violation', async () => {
     const page = await open('long.html');
     expect((await viewOf(page)).at).toBe(0);
     expect(await page.textContent('.status')).toContain('Start of the run');
@@ -254,7 +253,7 @@ describeInBrowser('the explorer', () => {
     expect((await press(page, ']')).at).toBe(arrival + 1);
   });
 
-  nightlyTest('shows one event number in the list, status line, go-to box and link', async () => {
+  test('shows one event number in the list, status line, go-to box and link', async () => {
     const page = await open('bug.html', '#event=59');
     const list = page.locator('[role=listbox]');
     const active = await list.getAttribute('aria-activedescendant');
@@ -268,31 +267,28 @@ describeInBrowser('the explorer', () => {
     await until(page, "location.hash === '#event=59'");
   });
 
-  nightlyTest(
-    'gives the diagram most of the width of a desktop, and the first screen of a phone',
-    async () => {
-      const page = await open('bug.html');
-      const wide = (await page.locator('.diagram').boundingBox())!;
-      expect(wide.width / 1400).toBeGreaterThan(0.6);
-      // The history and the logs take up to a quarter of the height.
-      expect(wide.height / 900).toBeGreaterThan(0.45);
-      const truncated = await numberOf(
-        page,
-        "[...document.querySelectorAll('.row .words')].filter((e) => e.scrollWidth > e.clientWidth).length",
-      );
-      expect(truncated / (await page.locator('.row').count())).toBeLessThan(0.25);
-      expect(await page.isVisible('#details')).toBe(false);
-      await press(page, 'p');
-      expect(await page.isVisible('#details')).toBe(true);
-      await page.setViewportSize({ width: 390, height: 844 });
-      await press(page);
-      const narrow = (await page.locator('.diagram').boundingBox())!;
-      expect(narrow.height).toBeGreaterThan(350);
-      expect(narrow.y + narrow.height).toBeLessThan(844);
-    },
-  );
+  test('gives the diagram most of the width of a desktop, and the first screen of a phone', async () => {
+    const page = await open('bug.html');
+    const wide = (await page.locator('.diagram').boundingBox())!;
+    expect(wide.width / 1400).toBeGreaterThan(0.6);
+    // The history and the logs take up to a quarter of the height.
+    expect(wide.height / 900).toBeGreaterThan(0.45);
+    const truncated = await numberOf(
+      page,
+      "[...document.querySelectorAll('.row .words')].filter((e) => e.scrollWidth > e.clientWidth).length",
+    );
+    expect(truncated / (await page.locator('.row').count())).toBeLessThan(0.25);
+    expect(await page.isVisible('#details')).toBe(false);
+    await press(page, 'p');
+    expect(await page.isVisible('#details')).toBe(true);
+    await page.setViewportSize({ width: 390, height: 844 });
+    await press(page);
+    const narrow = (await page.locator('.diagram').boundingBox())!;
+    expect(narrow.height).toBeGreaterThan(350);
+    expect(narrow.y + narrow.height).toBeLessThan(844);
+  });
 
-  nightlyTest('has a few words in a row, and the rest in the status line', async () => {
+  test('has a few words in a row, and the rest in the status line', async () => {
     const page = await open('bug.html');
     expect(await page.textContent('.row.selected .words')).toBe('n4 receives RequestVote from n1');
     expect(await page.textContent('.status')).toContain(
@@ -311,7 +307,7 @@ describeInBrowser('the explorer', () => {
     expect(await page.textContent('#details')).toContain('These events have one: #184');
   });
 
-  nightlyTest('filters, and steps through the matches', async () => {
+  test('filters, and steps through the matches', async () => {
     const page = await open('bug.html', '#event=start');
     await press(page, '/');
     await page.keyboard.type('type:RequestVote -kind:deliver');
@@ -389,24 +385,21 @@ describeInBrowser('the explorer', () => {
     expect((await press(page)).at).toBeLessThan(leading + 1);
   });
 
-  nightlyTest(
-    'a click on the diagram selects an event, and one on the strip goes there',
-    async () => {
-      const page = await open('long.html', '#event=4999');
-      const canvas = page.locator('.canvas canvas');
-      const box = (await canvas.boundingBox())!;
-      await page.mouse.click(box.x + 20, box.y + 50);
-      const { at } = await press(page);
-      expect(Math.abs(at - 5_000)).toBeLessThan(40);
-      expect(at).not.toBe(5_000);
-      const strip = (await page.locator('.overview').boundingBox())!;
-      await page.mouse.click(strip.x + strip.width / 2, strip.y + 20);
-      const length = await numberOf(page, 'window.__explorer.run.length');
-      expect(Math.abs((await press(page)).at / length - 0.5)).toBeLessThan(0.03);
-    },
-  );
+  test('a click on the diagram selects an event, and one on the strip goes there', async () => {
+    const page = await open('long.html', '#event=4999');
+    const canvas = page.locator('.canvas canvas');
+    const box = (await canvas.boundingBox())!;
+    await page.mouse.click(box.x + 20, box.y + 50);
+    const { at } = await press(page);
+    expect(Math.abs(at - 5_000)).toBeLessThan(40);
+    expect(at).not.toBe(5_000);
+    const strip = (await page.locator('.overview').boundingBox())!;
+    await page.mouse.click(strip.x + strip.width / 2, strip.y + 20);
+    const length = await numberOf(page, 'window.__explorer.run.length');
+    expect(Math.abs((await press(page)).at / length - 0.5)).toBeLessThan(0.03);
+  });
 
-  nightlyTest('keeps few rows in the document at any scroll position', async () => {
+  test('keeps few rows in the document at any scroll position', async () => {
     const page = await open('long.html');
     const length = await numberOf(page, 'window.__explorer.run.length');
     for (const at of [0, 5_000, length - 10]) {
@@ -425,20 +418,17 @@ describeInBrowser('the explorer', () => {
     expect(first).toBeLessThanOrEqual(2_000);
   });
 
-  nightlyTest(
-    'the logs open at the disputed index, and keys go to the next disagreement',
-    async () => {
-      const page = await open('logs.html');
-      expect(await page.textContent('.sought.disputed .index')).toBe('≠ 4');
-      await press(page);
-      await press(page, 'n');
-      expect(await page.textContent('.sought .index')).toBe('≠ 5');
-      await press(page, 'N');
-      expect(await page.textContent('.sought .index')).toBe('≠ 4');
-    },
-  );
+  test('the logs open at the disputed index, and keys go to the next disagreement', async () => {
+    const page = await open('logs.html');
+    expect(await page.textContent('.sought.disputed .index')).toBe('≠ 4');
+    await press(page);
+    await press(page, 'n');
+    expect(await page.textContent('.sought .index')).toBe('≠ 5');
+    await press(page, 'N');
+    expect(await page.textContent('.sought .index')).toBe('≠ 4');
+  });
 
-  nightlyTest('zooms by keys and wheel around the focus, and to a dragged range', async () => {
+  test('zooms by keys and wheel around the focus, and to a dragged range', async () => {
     const page = await open('long.html', '#event=4999');
     const middle = async (event: number): Promise<number> => {
       await press(page);
@@ -465,7 +455,7 @@ describeInBrowser('the explorer', () => {
     expect(await middle(4_999)).toBeGreaterThan(top + 50);
   });
 
-  nightlyTest('every pane can be reached on a phone', async () => {
+  test('every pane can be reached on a phone', async () => {
     await expectReadable(browser, join(folder, 'logs.html'), [390, 'light'], async (page) => {
       for (const [name, part] of [
         ['Events', '.list'],
@@ -479,7 +469,7 @@ describeInBrowser('the explorer', () => {
     });
   });
 
-  nightlyTest('the help says what the keys do, and closes', async () => {
+  test('the help says what the keys do, and closes', async () => {
     const page = await open('bug.html');
     await press(page, '?');
     expect(await page.locator('dialog.help').isVisible()).toBe(true);
@@ -489,7 +479,7 @@ describeInBrowser('the explorer', () => {
     expect((await press(page, 'Home')).at).toBe(0);
   });
 
-  nightlyTest('gives the command line and the link of the position', async () => {
+  test('gives the command line and the link of the position', async () => {
     const page = await open('bug.html', '#event=41');
     await until(page, "location.hash === '#event=41'");
     await page.getByRole('button', { name: 'Copy…' }).click();
@@ -497,7 +487,7 @@ describeInBrowser('the explorer', () => {
     expect(await page.textContent('#copy')).toContain('bug.html#event=41');
   });
 
-  nightlyTest('lists disabled invariants, but not opt-in checks', async () => {
+  test('lists disabled invariants, but not opt-in checks', async () => {
     const page = await open('terse.html');
     await openTab(page, 'invariants');
     expect(await page.textContent('.side')).toContain('Disabled: ');
@@ -507,7 +497,7 @@ describeInBrowser('the explorer', () => {
     expect(await whole.textContent('.side')).not.toContain('Disabled');
   });
 
-  nightlyTest.each(THEMES)('passes the accessibility checks in the %s theme', async (scheme) => {
+  test.each(THEMES)('passes the accessibility checks in the %s theme', async (scheme) => {
     const page = await open('bug.html', '#event=149&causes=1', scheme);
     expect(await page.getAttribute('html', 'data-theme')).toBe(scheme);
     await page.evaluate(axe.source);
@@ -531,7 +521,7 @@ describeInBrowser('the explorer', () => {
     await check('dialog.help');
   });
 
-  nightlyTest('the theme can be switched, and persists', async () => {
+  test('the theme can be switched, and persists', async () => {
     const page = await open('bug.html');
     await press(page, 'o');
     expect(await page.getAttribute('html', 'data-theme')).toBe('dark');
@@ -562,7 +552,7 @@ describeInBrowser('the explorer', () => {
     expect(dialogs).toEqual([]);
   });
 
-  nightlyTest('displays a single-server cluster', async () => {
+  test('displays a single-server cluster', async () => {
     const page = await open('one.html');
     await press(page, 'j', 'j', 'End');
     expect(await page.locator('.lane-head').count()).toBe(1);

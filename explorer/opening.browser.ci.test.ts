@@ -70,7 +70,7 @@ describeInBrowser('the first screen', () => {
         expect(await inView(page, '.log-strip tr')).toEqual(logs);
       },
     );
-  }, 120_000);
+  });
 
   test('of a stall has 20 lines of code, no empty logs, and the final states last', async () => {
     const cwd = temporaryFolder();
@@ -91,7 +91,7 @@ describeInBrowser('the first screen', () => {
     expect(await page.textContent('.source h2')).toContain(' in campaign');
     expect(await page.isVisible('.log-strip')).toBe(false);
     expect(await page.textContent('.history li:last-child')).toMatch(/^In the end/);
-  }, 120_000);
+  });
 
   test('of a lost write leads from each row of the history to its line', async () => {
     const cwd = temporaryFolder();
@@ -119,5 +119,5 @@ describeInBrowser('the first screen', () => {
         expect(await page.textContent('.source h2 code')).toBe(place);
       }
     });
-  }, 180_000);
+  });
 });

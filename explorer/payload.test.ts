@@ -330,7 +330,7 @@ describe('payload', () => {
 
   ciTest('is small', () => {
     const recording = recordScenario('chaos', 1, {
-      maxEvents: sized({ check: 3_000, nightly: 9_000 }),
+      maxEvents: sized(3_000),
     });
     const bytes = encodeRun(recording, NOTHING).length;
     expect(bytes / recording.length).toBeLessThan(14);

@@ -13,7 +13,6 @@ import { simulate } from '../sim/simulate.ts';
 import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { leading } from '../test/tier.ts';
-import { nightlyTest } from '../test/tiered-test.ts';
 import { runPage } from './run-page.ts';
 
 const BUGS = `configuration-forgotten commit-by-counting commit-to-end-of-log double-vote early-ack
@@ -49,20 +48,24 @@ function eventsWithSteps({ peer, schedule, events }) {
   });
 }
 
-/** Steps through the run with the right arrow, and returns the events that show an executed line. */
-async function eventsWithCode() {
-  await page.keyboard.press('Home');
-  return page.evaluate(async () => {
-    // The layout of thousands of events would take minutes.
-    document.querySelector('.details').style.display = 'none';
-    const found = [];
-    for (let event = 0; event < __explorer.run.length; event++) {
-      dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
-      await Promise.resolve();
-      if (document.querySelector('.code .ran')) found.push(event);
-    }
-    return found;
-  });
+/** Steps through the `count` first events, or the last, and returns those that show an executed line. */
+async function eventsWithCode(count, isFromEnd = false) {
+  await page.keyboard.press(isFromEnd ? 'End' : 'Home');
+  const found = await page.evaluate(
+    async ([steps, key]) => {
+      // The layout of thousands of events would take minutes.
+      document.querySelector('.details').style.display = 'none';
+      const shown = [];
+      for (let step = 0; step <= steps; step++) {
+        if (document.querySelector('.code .ran')) shown.push(__explorer.view.at - 1);
+        dispatchEvent(new KeyboardEvent('keydown', { key }));
+        await Promise.resolve();
+      }
+      return shown;
+    },
+    [count, isFromEnd ? 'ArrowLeft' : 'ArrowRight'],
+  );
+  return found.filter((event) => event >= 0).toSorted((a, b) => a - b);
 }
 
 const text = (selector) => page.innerText(selector);
@@ -82,17 +85,16 @@ describeInBrowser('the Source panel', () => {
       const recording = new Recording(scenario.peer, file.schedule);
       expect(recording.violation).not.toBeNull();
       await open(recording);
-      expect(await eventsWithCode()).toEqual(eventsWithSteps(recording));
+      expect(await eventsWithCode(recording.length)).toEqual(eventsWithSteps(recording));
     },
-    300_000,
   );
 
-  nightlyTest('has the first and the last events of a stall whose code is too large', async () => {
+  test('has the first and the last events of a stall whose code is too large', async () => {
     const { file, scenario } = readSchedule('docs/bugs/vote-kept-in-new-term.json');
     const recording = new Recording(scenario.peer, file.schedule);
     await open(recording);
     const isNearAnEnd = (event) => event < 500 || event >= recording.length - 500;
-    const shown = await eventsWithCode();
+    const shown = [...(await eventsWithCode(700)), ...(await eventsWithCode(700, true))];
     expect(shown.filter(isNearAnEnd)).toEqual(eventsWithSteps(recording).filter(isNearAnEnd));
     expect(shown.length).toBeLessThan(1_100);
   });
@@ -131,5 +133,5 @@ describeInBrowser('the Source panel', () => {
       await page.dblclick(`${pane} > .splitter`);
       expect((await box(pane))[side]).toBe(before);
     }
-  }, 300_000);
+  });
 });

@@ -15,7 +15,6 @@ import { describeInBrowser, launchBrowser } from '../test/browser.ts';
 import { MAIN } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { leading } from '../test/tier.ts';
-import { nightlyTest } from '../test/tiered-test.ts';
 
 const folder = temporaryFolder();
 let browser: Browser;
@@ -124,7 +123,7 @@ describeInBrowser('what if', () => {
     if (wrong.length > 0) throw new Error(wrong.splice(0).join('\n'));
   });
 
-  nightlyTest('each branch gives the same file as the stepper, byte for byte', async () => {
+  test('each branch gives the same file as the stepper, byte for byte', async () => {
     const target = ['2', '--scenario', 'canary'];
     expect(await explore(target)).toBe('✓ replay verified');
     expect(read('page.html')).not.toContain('wasm-unsafe-eval');
@@ -158,7 +157,7 @@ describeInBrowser('what if', () => {
     expect((await page.evaluate<AxeResults>('axe.run()')).violations).toEqual([]);
   });
 
-  nightlyTest('a cluster can be reconfigured', async () => {
+  test('a cluster can be reconfigured', async () => {
     const target = [resolve('docs/bugs/overlapping-changes.json')];
     await explore(target, '#event=7&sel=n1&tab=what-if');
     await page.getByText('to change the cluster').click();
@@ -217,7 +216,7 @@ describeInBrowser('what if', () => {
     await page.waitForSelector('.headline .good');
   });
 
-  nightlyTest('a peer in WebAssembly branches, in the pages of a campaign', async () => {
+  test('a peer in WebAssembly branches, in the pages of a campaign', async () => {
     const peer = ['--peer', `${resolve('examples/wasm/peer.ts')}#votesTwice`];
     program([
       'fuzz',
@@ -260,7 +259,7 @@ describeInBrowser('what if', () => {
     },
   );
 
-  nightlyTest.each([
+  test.each([
     [
       'replay diverged: showing the recording',
       'was recorded',

@@ -13,12 +13,12 @@ import { toDecisions } from '../sim/to-decisions.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { sized } from '../test/tier.ts';
 import { hostRaft } from './index.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { ciTest } from '../test/tiered-test.ts';
 import { hideWarnings } from '../test/expected-warnings.ts';
 
 hideWarnings('RAFT_SIM_STORES_NOTHING');
 
-const SEEDS = sized({ check: 3, nightly: 5_000 });
+const SEEDS = sized(3);
 
 async function hosted(glue: string): Promise<Peer> {
   const entry = new URL(`../test/guests/${glue}.ts`, import.meta.url);
@@ -35,7 +35,7 @@ function runs(peer: Peer, strategy: string): RunResult[] {
 }
 
 describe('a class that uses timers and promises', () => {
-  nightlyTest.each(['timed', 'portfolio'])(
+  ciTest.each(['timed', 'portfolio'])(
     'elects, commits and recovers without a violation: %s',
     async (strategy) => {
       const results = runs(await hosted('glue'), strategy);

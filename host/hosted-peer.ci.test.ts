@@ -2,11 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, jest, test } from '@jest/globals';
-import { runProgramAlone } from '../test/program.ts';
+import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../test/temporary-folder.ts';
-
-jest.setTimeout(120_000);
+import { runInFolder } from '../test/command-in-folder.ts';
 
 const directory = temporaryFolder();
 
@@ -15,7 +13,7 @@ test('is fuzzed, and the report names the disabled invariants', async () => {
   const text = `import { hostRaft } from 'raft-sim/host';\nexport default await hostRaft({ entry: new URL('${entry}') });\n`;
   writeFileSync(join(directory, 'peer.ts'), text);
   const args = ['fuzz', '--seeds', '1..60', '--peer', 'peer.ts', '--verbose'];
-  const good = await runProgramAlone(args, { cwd: directory });
+  const good = await runInFolder(args, { cwd: directory });
   expect([good.code, good.out]).toEqual([0, expect.stringContaining('PASS')]);
   expect(good.out).toMatch(
     /not applicable: the adapter must use `storage`[^:]+Leader\s+Completeness/,

@@ -5,11 +5,10 @@ import { expect, test } from '@jest/globals';
 import { run } from '../api/run.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { hostRaft } from './host-raft.ts';
-import { nightlyTest } from '../test/tiered-test.ts';
 
 const stubs = { http: resolve('examples/http/http.ts') };
 
-nightlyTest('a Raft commits through it under faults, and its messages are understood', async () => {
+test('a Raft commits through it under faults, and its messages are understood', async () => {
   const peer = await hostRaft({ entry: 'examples/http/adapter.ts', stubs });
   expect(peer.adapterTraits?.notes).toEqual([expect.stringMatching(/^learned: .*a vote is/)]);
   const { verdict, evaluations } = run(peer, { seed: 1, servers: 3, scenario: 'chaos' });

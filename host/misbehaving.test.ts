@@ -6,8 +6,7 @@ import { CALM_CONFIG } from '../sim/schedule/config.ts';
 import { runSchedule } from '../sim/run.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 import { hostRaft } from './host-raft.ts';
-import { leading } from '../test/tier.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { ciTest } from '../test/tiered-test.ts';
 import { hideWarnings } from '../test/expected-warnings.ts';
 
 hideWarnings('RAFT_SIM_STORES_NOTHING');
@@ -50,7 +49,7 @@ const MISTAKES: readonly (readonly [name: string, code: string, words: string])[
 ];
 
 describe('a guest that', () => {
-  ciTest.each(leading(MISTAKES, 2, 6))('%s', async (name, code, words) => {
+  ciTest.each(MISTAKES)('%s', async (name, code, words) => {
     const told = await outcome(name.replaceAll(' ', '-'), code);
     expect(told).toContain(words);
     if (!name.includes('text')) expect(told).toMatch(/, at .*\.js:3:\d+$/);
@@ -66,13 +65,10 @@ describe('a guest that', () => {
     },
   );
 
-  nightlyTest.each(['strictEqual({}, 1)', 'rejects(async () => 1)'])(
-    'fails assert.%s',
-    async (call) => {
-      const told = await outcome('asserts', `require('node:assert').${call};`);
-      expect(told).toMatch(/AssertionError: [^]*, at .*asserts\.js:3:\d+$/);
-    },
-  );
+  ciTest.each(['strictEqual({}, 1)', 'rejects(async () => 1)'])('fails assert.%s', async (call) => {
+    const told = await outcome('asserts', `require('node:assert').${call};`);
+    expect(told).toMatch(/AssertionError: [^]*, at .*asserts\.js:3:\d+$/);
+  });
 
   ciTest('reads the clock gets virtual time in UTC', async () => {
     const date = 'new Date(); const at = d.getTime() + d.getHours() + d.getTimezoneOffset()';

@@ -22,9 +22,9 @@ import { releaseIdle } from './process/idle.ts';
 import { setProgramPatience } from '../lib/node/program-waits.ts';
 import { getSupervisor } from './process/supervisor.ts';
 import { processPeer } from './process-peer.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 2, nightly: 2_000 });
+const SEEDS = sized(2);
 
 function python(env: Readonly<Record<string, string>> = {}): Peer {
   const directory = new URL('../examples/python/', import.meta.url);
@@ -43,7 +43,7 @@ function drawn(strategy: string, low: number): Schedule {
 }
 
 (hasPython ? describe : describe.skip)('a Raft in Python', () => {
-  nightlyTest.each(['timed', 'portfolio'])(
+  ciTest.each(['timed', 'portfolio'])(
     'commits and recovers without a violation: %s',
     (strategy) => {
       const peer = python();
@@ -57,7 +57,7 @@ function drawn(strategy: string, low: number): Schedule {
     },
   );
 
-  nightlyTest('needs neither `requires` nor `persisted` if its writes block', () => {
+  ciTest('needs neither `requires` nor `persisted` if its writes block', () => {
     const directory = temporaryFolder();
     const source = readFileSync('examples/python/raft.py', 'utf8')
       .replace('self.do("send", dest=dest,', '$& requires=0,')
@@ -87,7 +87,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(runSchedule(python(), alone).recovery).toBe('recovered');
   });
 
-  nightlyTest('is deterministic, also as decisions and in other processes', () => {
+  ciTest('is deterministic, also as decisions and in other processes', () => {
     const peer = python();
     const schedule = drawn('uniform', 3);
     const { hash } = runSchedule(peer, schedule);
@@ -95,7 +95,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
-  nightlyTest('can be rewound while another run needs its processes', () => {
+  ciTest('can be rewound while another run needs its processes', () => {
     const peer = python();
     const simulation = simulate({ peer, ...drawn('timed', 1) });
     simulation.runTo(100);
@@ -108,7 +108,7 @@ function drawn(strategy: string, low: number): Schedule {
     expect(simulation.hash.digest()).toBe(hash);
   });
 
-  nightlyTest('a double vote is found within a few events', () => {
+  ciTest('a double vote is found within a few events', () => {
     const peer = python({ MISTAKE: 'votes-twice' });
     const seeds = Array.from({ length: 200 }, (_, i) => i + 1);
     const failing = seeds.find((low) => runSchedule(peer, drawn('portfolio', low)).violation);
@@ -251,7 +251,7 @@ describe('no process outlives its use', () => {
     expect(fire('tick')).toEqual([]);
   });
 
-  nightlyTest.each(['--jobs 1', '--jobs 2'])('when a campaign ends: %s', async (jobs) => {
+  ciTest.each(['--jobs 1', '--jobs 2'])('when a campaign ends: %s', async (jobs) => {
     const { script, survivors } = stubborn();
     const folder = temporaryFolder();
     const peer = join(folder, 'peer.ts');
@@ -268,7 +268,7 @@ describe('no process outlives its use', () => {
   });
 });
 
-nightlyTest('an uncaught violation of a program is printed, and ends its script', () => {
+ciTest('an uncaught violation of a program is printed, and ends its script', () => {
   const leads = { role: 'leader', term: 1 };
   const timer = { type: 'setTimer', timer: 'election', minUs: 1, maxUs: 2 };
   const script = `while read l; do case $l in *'"type":"timer"'*) echo '${JSON.stringify({ view: leads })}';;
@@ -277,7 +277,7 @@ nightlyTest('an uncaught violation of a program is printed, and ends its script'
   const text = `import { processPeer } from 'raft-sim/host'; import { Cluster } from 'raft-sim/testing';
     const cluster = new Cluster(processPeer(${options})); cluster.timeout(1); cluster.timeout(2);`;
   const args = ['--input-type=module', '-e', text];
-  const { status, stderr } = spawnSync(process.execPath, args, { cwd: PACKAGE, timeout: 60_000 });
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd: PACKAGE });
   expect([status, String(stderr)]).toEqual([
     1,
     expect.stringContaining('#1  n2 election timer fires'),

@@ -22,7 +22,7 @@ async function violatedBy(
 }
 
 test.each([1, 3])('it passes on %i servers', async (servers) => {
-  expect(await violatedBy([], servers, sized({ check: 8, nightly: 500 }))).toBeNull();
+  expect(await violatedBy([], servers, sized(8))).toBeNull();
 });
 
 test.each<[string, Edit]>([

@@ -46,7 +46,7 @@ describe.each([
       { 'sim/main.js': main, 'sim/stub.js': stub || '' },
       { wire: stub && './stub.js' },
     );
-  }, 60_000);
+  });
 
   test.each(USES.filter(fits))('%s is a usage error, unless it is caught', (code) => {
     const argument = USES.indexOf(code);

@@ -5,7 +5,7 @@ import { RaftSimError } from './errors.ts';
 import { JsonScanner, positionIn, type JsonLimits } from './json-scanner.ts';
 
 const UNLIMITED: JsonLimits = { depth: Infinity, fields: Infinity, parsedBytes: Infinity };
-const RUNS = { seed: 1, numRuns: sized({ check: 150, ci: 2_000, nightly: 100_000 }) };
+const RUNS = { seed: 1, numRuns: sized(150, 2_000) };
 
 function errorIn(text: string, limits: Partial<JsonLimits> = {}): RaftSimError | null {
   try {

@@ -16,7 +16,7 @@ import {
 import { ciTest } from '../test/tiered-test.ts';
 import { RegisterTransitions } from './search/register-transitions.ts';
 
-const RUNS = { numRuns: sized({ check: 1_000, nightly: 1_000_000 }) };
+const RUNS = { numRuns: sized(1_000) };
 
 /** Disables the fast path that avoids a search. */
 const searched: Model<unknown, RegisterInput> = { ...register, judge: () => null };

@@ -7,17 +7,17 @@ import { CLOCK_BUGS } from './bugs/clocks.ts';
 import { PLANTED_BUGS } from './bugs/index.ts';
 import { scenarioNamed, scenarios } from './index.ts';
 import type { Scenario } from './recipes/scenario.ts';
-import { leading, sized, tierOf } from '../test/tier.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { leading, sized } from '../test/tier.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 const BUGS = [...PLANTED_BUGS, ...CLOCK_BUGS];
 
 const RECIPES = [...new Set(PLANTED_BUGS.flatMap(({ recipe }) => recipe ?? []))];
 
 /** For each cluster size. */
-const RUNS = sized({ check: 1, nightly: 30 });
+const RUNS = sized(1);
 
-const RECIPE_RUNS = sized({ check: 1, nightly: 2 });
+const RECIPE_RUNS = sized(1);
 
 function seedOf(number: number): Seed {
   return parseSeed(String(number))!;
@@ -83,8 +83,8 @@ describe('a planted bug is found', () => {
     expect(broken('canary', 8)).toContain('Vote Once');
   });
 
-  // The other bugs have stored schedules, which tools/bug-pages.test.ts replays in every tier.
-  ciTest.each(tierOf() === 'nightly' ? BUGS : CLOCK_BUGS)('$name', ({ name, seeds, breaks }) => {
+  // The other bugs have stored schedules, which tools/bug-pages.test.ts replays. `raft-sim bugs` searches for them.
+  ciTest.each(CLOCK_BUGS)('$name', ({ name, seeds, breaks }) => {
     const properties = broken(`bug-${name}`, seeds, 5, breaks);
     expect(properties).toContain(breaks);
     // The violation must be of Raft, not of the peer contract.
@@ -92,7 +92,7 @@ describe('a planted bug is found', () => {
   });
 });
 
-nightlyTest.each(RECIPES)(
+ciTest.each(RECIPES)(
   'runs $where are independent of the bugs: a correct peer violates no invariant',
   (recipe) => {
     for (const peers of [3, 4, 5])

@@ -1,4 +1,4 @@
-/** The regression corpus: past failures. These tests run first, see test/regressions-first.js. */
+/** The regression corpus: past failures. */
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';

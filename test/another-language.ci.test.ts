@@ -1,3 +1,4 @@
+// @isolated: it mocks modules.
 /**
  * Translates every sentence and checks that failures are still distinguished, shrunk, explained and
  * drawn as before. Fails if one module parses the text of another.
@@ -108,16 +109,13 @@ function sequenceOf(recording: Recording): readonly string[] {
 }
 
 describe('in another language', () => {
-  test.each(leading(FAILURES, 6, 6))(
-    '%s, %s seed %i: %s is the same failure',
-    (bug, strategy, low, property) => {
-      const peer = peerOf(bug);
-      const schedule = scheduleOf(bug, strategy, low);
-      const found = findings(peer, schedule);
-      expect(found.property).toBe(property);
-      expect(whileScrambled(() => findings(peer, schedule))).toEqual(found);
-    },
-  );
+  test.each(FAILURES)('%s, %s seed %i: %s is the same failure', (bug, strategy, low, property) => {
+    const peer = peerOf(bug);
+    const schedule = scheduleOf(bug, strategy, low);
+    const found = findings(peer, schedule);
+    expect(found.property).toBe(property);
+    expect(whileScrambled(() => findings(peer, schedule))).toEqual(found);
+  });
 
   test.each(FAILURES)(
     '%s, %s seed %i: %s does not depend on `describe`',
@@ -178,12 +176,7 @@ describe('in another language', () => {
     expect(whileScrambled(thrown)).toBe(thrown());
   });
 
-  test.each(
-    FAILURES.filter(([, strategy]) => strategy === 'uniform').slice(
-      0,
-      sized({ check: 2, nightly: 6 }),
-    ),
-  )(
+  test.each(FAILURES.filter(([, strategy]) => strategy === 'uniform').slice(0, sized(2)))(
     '%s, %s seed %i: %s is drawn with the same shapes in the same colours',
     (bug, strategy, low, _property) => {
       const schedule = scheduleOf(bug, strategy, low);

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { temporaryFolder } from './temporary-folder.ts';
-import { tierOf } from './tier.ts';
+import { isCi } from './tier.ts';
 
 /**
  * Whether `command` builds a program that includes `headers`. If not, it warns that the tests of
@@ -13,7 +13,7 @@ export function canCompile(
   command: readonly string[],
   headers: readonly string[],
 ): boolean {
-  if (tierOf() === 'check') return false;
+  if (!isCi()) return false;
   const input = `${headers.map((name) => `#include <${name}>\n`).join('')}int main(void) { return 0; }`;
   const [compiler, ...flags] = command;
   const output = join(temporaryFolder(), 'probe');

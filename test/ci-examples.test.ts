@@ -1,4 +1,4 @@
-/** The example CI configurations agree with their systems. ci-examples.nightly.test.ts runs their commands. */
+/** The example CI configurations agree with their systems. ci-examples.ci.test.ts runs their commands. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -10,7 +10,6 @@ import { Editor } from '../cli/servers/dap/testing.ts';
 import { JsDebugger, startDebuggee, type Debuggee, type Frame } from './js-debugger.ts';
 import { ended, MAIN, PACKAGE, runProgramAlone, startProgram } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
-import { nightlyTest } from './tiered-test.ts';
 
 const cwd = temporaryFolder();
 const RAFT = join(cwd, 'raft.ts');
@@ -41,7 +40,7 @@ beforeAll(async () => {
     })
   ).out;
   run = /failures\/\.shrunk\/\S+\.json/.exec(report)![0];
-}, 120_000);
+});
 
 const started: Debuggee[] = [];
 afterEach(() => {
@@ -59,13 +58,13 @@ describe('printing', () => {
     expect([count(out + err, 'logs: granting'), count(out, `#3 ${LINE}\n`)]).toEqual([1, 1]);
   });
 
-  nightlyTest('so does a trace', async () => {
+  test('so does a trace', async () => {
     const { out } = await runProgramAlone(['replay', run, '--trace'], { cwd });
     expect(count(out, LINE)).toBe(1);
     expect(out).toMatch(new RegExp(`^#3 .*\n +!! ${LINE}$`, 'm'));
   });
 
-  nightlyTest('a pure peer prints once, even through a method that it has kept', async () => {
+  test('a pure peer prints once, even through a method that it has kept', async () => {
     const text = `import { raft } from 'raft-sim/raft';
       const { log } = console;
       export default { ...raft, step(config, state, input) {
@@ -160,7 +159,7 @@ describe('a JavaScript debugger', () => {
     expect((await started[0]!.ended).out).toContain('reproduced: the same events');
   });
 
-  nightlyTest('stops once with --break-at-cause', async () => {
+  test('stops once with --break-at-cause', async () => {
     const args = [BREAK, MAIN, 'replay', run, '--break-at-cause'];
     expect(await stopsAtPrint(args, evaluate)).toEqual(['[1,1,[1]]']);
   });
@@ -184,7 +183,7 @@ describe('a JavaScript debugger', () => {
   };
 
   for (const [name, args] of Object.entries(RUNNERS)) {
-    nightlyTest(`stops once in each kind of test, with ${name}`, async () => {
+    test(`stops once in each kind of test, with ${name}`, async () => {
       const text = `import { hostRaft } from 'raft-sim/host';
         import { replayRegression } from 'raft-sim/regression';
         import { expectSafe, schedulesFrom, simulate } from 'raft-sim/property';
@@ -197,7 +196,7 @@ describe('a JavaScript debugger', () => {
     });
   }
 
-  nightlyTest('may attach as soon as the port is open', async () => {
+  test('may attach as soon as the port is open', async () => {
     const { url } = await start(
       '--inspect-port=0',
       MAIN,
@@ -211,7 +210,7 @@ describe('a JavaScript debugger', () => {
     expect(await tool.evaluate((await tool.stop())!, 'event.number')).toBe(184);
   });
 
-  nightlyTest('may stay on a line of the class for longer than the patience', async () => {
+  test('may stay on a line of the class for longer than the patience', async () => {
     writeFileSync(RAFT, FAULTY.replace(PRINT, 'debugger;'));
     const args = ['replay', run, '--break-at-cause', '--patience', '2s'];
     const debuggee = await start('--inspect-port=0', MAIN, ...args);
@@ -223,7 +222,7 @@ describe('a JavaScript debugger', () => {
     expect((await debuggee.ended).code).toBe(1);
   });
 
-  nightlyTest('suspends the watchdog if the inspector opens later', async () => {
+  test('suspends the watchdog if the inspector opens later', async () => {
     const text = `import { open } from 'node:inspector';
       import { raft } from 'raft-sim/raft';
       open(0);
@@ -287,7 +286,7 @@ describe('an editor', () => {
     expect((await editor.threadsRequest()).body.threads).toHaveLength(1 + 3);
   });
 
-  nightlyTest('shows the progress of a long move, and cancels it', async () => {
+  test('shows the progress of a long move, and cancels it', async () => {
     editor = new Editor([MAIN]);
     writeFileSync(RAFT, CORRECT);
     await editor.open({ run: 1, scenario: 'chaos', cwd });
@@ -302,7 +301,7 @@ describe('an editor', () => {
   });
 });
 
-nightlyTest('an agent is warned of changed code, and open loads it', async () => {
+test('an agent is warned of changed code, and open loads it', async () => {
   const client = new Client({ name: 'script', version: '1' });
   await client.connect(
     new StdioClientTransport({ command: process.execPath, args: [MAIN, 'mcp'], cwd }),

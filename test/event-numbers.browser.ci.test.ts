@@ -92,7 +92,7 @@ describeInBrowser('event numbers', () => {
       await page.locator('.history li button').nth(at).click();
       await page.waitForSelector(`#event-${rows[at].event}.selected`);
     }
-  }, 120_000);
+  });
 
   test.each(leading(FAILURES, 2, 2))(
     '$path',
@@ -118,6 +118,5 @@ describeInBrowser('event numbers', () => {
         views.map(() => [at, input]),
       );
     },
-    120_000,
   );
 });

@@ -16,7 +16,6 @@ import { MAIN, PACKAGE, runProgramAlone } from './program.ts';
 import { ELECTING_RAFT } from './pure-template.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { leading } from './tier.ts';
-import { nightlyTest } from './tiered-test.ts';
 
 const NAMES = [`é 共(a) 100%41#?'"[x]`, 'réplica', 'raft (old)', 'a:b&c;$d', '%zz #1'];
 
@@ -80,7 +79,7 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
     expect(String(replayed)).toMatch(/exit 1\n$/);
   });
 
-  nightlyTest('an editor stops at a breakpoint in it', async () => {
+  test('an editor stops at a breakpoint in it', async () => {
     const editor = new Editor([MAIN]);
     try {
       await editor.open({ run: shrunk(), peer, cwd, at: 0 });
@@ -93,13 +92,13 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
     }
   });
 
-  nightlyTest('the explorer shows its lines', async () => {
+  test('the explorer shows its lines', async () => {
     await run('explore', shrunk(), '-o', 'page');
     const { sources } = await decodeRun(/id="run">([^<]*)/.exec(read(join(cwd, 'page')))![1]!);
     expect(sources).toContainEqual(expect.objectContaining({ file, line }));
   });
 
-  nightlyTest('a saved test imports it', async () => {
+  test('a saved test imports it', async () => {
     await run('save', shrunk(), '--as', 'saved');
     const text = read(join(cwd, 'scenarios/regressions/saved.test.ts'));
     const [, literal] = /as tested \} from '(.*)';/.exec(text)!;
@@ -107,7 +106,7 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
     expect(decodeURIComponent(url.pathname)).toBe(resolve('/', peer));
   });
 
-  nightlyTest('an exception names its line', async () => {
+  test('an exception names its line', async () => {
     writeFileSync(join(cwd, file), raft.replace(mark, `if (1) throw new Error('bug'); ${mark}`));
     const { out } = await fuzz('console', 'github');
     expect(out).toContain(`at ${file}:${line}`);

@@ -15,11 +15,11 @@ import { ciTest } from './tiered-test.ts';
 import { fuzz } from '../api/fuzz.ts';
 import { schedulesFrom } from '../api/property/recorded.ts';
 import { runOfSeed } from '../api/property/runs.ts';
-import { runProgramAlone } from './program.ts';
 import { writeFiles } from './write-files.ts';
 import { smallest } from '../linearizability/smallest.ts';
 import { readForAnyPeer } from '../project/files/read-schedule.ts';
 import { runSchedule } from '../sim/run.ts';
+import { runInFolder } from './command-in-folder.ts';
 
 let emitWarning;
 beforeEach(() => {
@@ -361,7 +361,7 @@ describe('a pass says what it has compared', () => {
       ['replay', SEED],
       ['fuzz', '--seeds', SEED],
     ]) {
-      const { code, out } = await runProgramAlone([...args, '--peer', 'peer.mjs'], { cwd });
+      const { code, out } = await runInFolder([...args, '--peer', 'peer.mjs'], { cwd });
       expect([code, out]).toEqual([
         0,
         expect.stringMatching(/Not tested +hidden content \(of instances of Reply/),

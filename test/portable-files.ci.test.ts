@@ -1,13 +1,12 @@
 /** One failure has the same text and identity in every checkout, and its files hold no absolute path. */
 import { readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { portableDigest } from '../campaign/engine/failure-log.ts';
 import { projectWith } from './linked-project.ts';
-import { PACKAGE, runProgramAlone } from './program.ts';
+import { PACKAGE } from './program.ts';
 import { hasPython } from './python.ts';
-
-jest.setTimeout(120_000);
+import { runInFolder } from './command-in-folder.ts';
 
 const throwing = (message) => `import { raft } from 'raft-sim';
 const here = import.meta.filename;
@@ -46,7 +45,7 @@ function checkout(files, folder) {
 async function fuzz(cwd, ...options) {
   const campaign = ['fuzz', '--seeds', '1..2', '--servers', '3', '--jobs', '1', '--no-shrink'];
   const args = [...campaign, '--max-failures', '9', '--reporter', 'json=report.json', ...options];
-  const { code, err } = await runProgramAlone(args, { cwd });
+  const { code, err } = await runInFolder(args, { cwd });
   expect(err).not.toContain('E_');
   return { code, ...JSON.parse(readFileSync(join(cwd, 'report.json'), 'utf8')) };
 }
@@ -56,7 +55,7 @@ test.each(Object.entries(PEERS))('%s', async (_, files) => {
   const peer = ['--peer', join(cwd, 'peer.mjs')];
   const outputs = ['--failures', join(cwd, 'failures'), '--reporter', 'junit=report.xml'];
   const { failures, baseline } = await fuzz(cwd, ...peer, ...outputs);
-  const saved = await runProgramAlone(['save', failures[0].file, '--as', 'x', ...peer], { cwd });
+  const saved = await runInFolder(['save', failures[0].file, '--as', 'x', ...peer], { cwd });
   expect(saved.code).toBe(0);
   const written = readdirSync(cwd, { recursive: true }).filter((name) => /\.\w+$/.test(name));
   expect(written).toEqual(expect.arrayContaining(['report.xml', failures[0].file]));

@@ -1,11 +1,9 @@
 /** A slow machine gives the same run, or an error that names the limit. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { runProgramAlone } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
-
-jest.setTimeout(120_000);
 
 const cwd = temporaryFolder();
 

@@ -6,9 +6,10 @@ import { expect, test } from '@jest/globals';
 import { PACKAGE, runProgramAlone } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { writeFiles } from './write-files.ts';
+import { runInFolder } from './command-in-folder.ts';
 
 /** Makes a user's project with this peer, and returns a function that runs a command in it. */
-function project(peer) {
+function project(peer, start = runInFolder) {
   const cwd = writeFiles(temporaryFolder(), {
     'package.json': { type: 'module' },
     'peer.js': peer,
@@ -16,7 +17,7 @@ function project(peer) {
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(PACKAGE, join(cwd, 'node_modules/raft-sim'));
   async function cli(words, env = {}) {
-    const { code, out, err } = await runProgramAlone(words.split(' '), { cwd, env });
+    const { code, out, err } = await start(words.split(' '), { cwd, env });
     return { code, text: `${out} ${err}`.replaceAll(/\s+/g, ' ') };
   }
   return { cwd, cli };
@@ -105,7 +106,7 @@ try {
 }`;
 
 test('a scripted Buffer stays a Buffer in its file, and on the threads of a campaign', async () => {
-  const { cwd, cli } = project(TEXTS);
+  const { cwd, cli } = project(TEXTS, runProgramAlone);
   execFileSync(process.execPath, ['--input-type=module', '--eval', SCRIPT], { cwd });
   const save = 'save bytes.json --as bytes --directory saved --peer peer.js';
   expect(await cli(save)).toMatchObject({ code: 0 });

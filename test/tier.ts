@@ -1,71 +1,42 @@
 /**
- * The three tiers of tests: `check` before a commit, `ci` for each push, and `nightly`. The variable
- * `TIER` selects one, and each includes the tiers below it. A file named `*.ci.test.ts` or
- * `*.nightly.test.ts` starts at that tier; for a single test, see tiered-test.ts.
+ * The two tiers of tests: `check` before a commit, and `ci`, which includes it, for each push. The variable `TIER`
+ * selects one. A file named `*.ci.test.ts` belongs to the second; for a single test, see tiered-test.ts.
+ *
+ * The variable `SCALE` enlarges the samples of the CI tier.
  */
-export type Tier = 'check' | 'ci' | 'nightly';
 
-const TIERS: readonly Tier[] = ['check', 'ci', 'nightly'];
+/** .ci/release sets this. It has installed the tools that CI lacks, and wants the newest releases of the others. */
+export const IS_RELEASE: boolean = process.env['RELEASE'] === '1';
 
-/** The tier of this run. Throws Error if `TIER` names none. */
-export function tierOf(name = process.env['TIER'] ?? 'check'): Tier {
-  const tier = TIERS.find((each) => each === name);
-  if (tier === undefined) throw new Error(`TIER: found ${name}, expected ${TIERS.join(', ')}`);
-  return tier;
+/** Whether this run is at the CI tier. Throws Error if `TIER` names no tier. */
+export function isCi(name = process.env['TIER'] ?? 'check'): boolean {
+  if (name === 'check' || name === 'ci') return name === 'ci';
+  throw new Error(`TIER: found ${name}, expected check or ci`);
 }
 
-interface Sizes {
-  readonly check: number;
-  /** Default: as in `check`. */
-  readonly ci?: number;
-  readonly nightly: number;
+/** The factor for the samples of the CI tier. Throws Error unless `SCALE` is a positive integer. */
+export function scaleOf(text = process.env['SCALE'] ?? '1'): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new Error(`SCALE: found ${text}, expected a positive integer`);
 }
 
-/** The share of the nightly samples to run, from 1 to 100. Throws Error for any other value. */
-function percentOf(text = process.env['PERCENT'] ?? '100'): number {
-  if (/^(?:[1-9][0-9]?|100)$/.test(text)) return Number(text);
-  throw new Error(`PERCENT: found ${text}, expected an integer from 1 to 100`);
-}
-
-/** The size of a sample in this run; each must be large enough to fail if the claim is wrong. */
-export function sized({ check, ci = check, nightly }: Sizes): number {
-  const tier = tierOf();
-  if (tier !== 'nightly') return { check, ci }[tier];
-  return Math.min(nightly, Math.max(ci, Math.ceil((nightly * percentOf()) / 100)));
+/** The size of a sample in this run. Each size must be large enough to fail if the claim is wrong. */
+export function sized(check: number, ci = check): number {
+  return isCi() ? ci * scaleOf() : check;
 }
 
 /**
- * The first `check` examples before a commit, the first `ci` in CI (default: all), and all at
- * night. List the most different examples first, and cheap ones before expensive ones.
+ * The first `check` rows before a commit, and the first `ci` in CI. With a `SCALE`, these are all rows. List the most
+ * different rows first, and cheap ones before expensive ones.
+ *
+ * Give `ci` only if the rows share one assertion, and have no expected values of their own.
  */
-export function leading<const T>(
-  examples: readonly T[],
-  check: number,
-  ci = Infinity,
-): readonly T[] {
-  return examples.slice(0, sized({ check, ci, nightly: Infinity }));
+export function leading<const T>(rows: readonly T[], check: number, ci = Infinity): readonly T[] {
+  if (!isCi()) return rows.slice(0, check);
+  return scaleOf() > 1 ? rows : rows.slice(0, ci);
 }
 
-/** The highest of `tier` and the tiers in the names of `files`. */
-export function tierFor(files: readonly string[], tier = tierOf()): Tier {
-  return TIERS.findLast(
-    (each) => each === tier || files.some((file) => file.endsWith(`.${each}.test.ts`)),
-  )!;
-}
-
-/** The base names of the files of higher tiers among Jest's arguments, which an editor may have escaped. */
-export function namedFiles(args: readonly string[]): readonly string[] {
-  return args.flatMap((arg) => {
-    const found = /([\w.-]+\.(?:ci|nightly))(?:\.test(?:\.ts)?)?\$?$/.exec(
-      arg.replaceAll(/\\(?=\W)/g, ''),
-    );
-    return found === null ? [] : [`${found[1]}.test.ts`];
-  });
-}
-
-/** Patterns of test files that only higher tiers run, except the `named` ones. */
-export function higherThan(tier: Tier, named: readonly string[] = []): readonly string[] {
-  const higher = TIERS.slice(TIERS.indexOf(tier) + 1);
-  const exceptions = named.map((file) => `(?<!${file})`).join('');
-  return higher.map((name) => `\\.${name}\\.test\\.ts$${exceptions}`);
+/** Whether one of Jest's arguments, which an editor may have escaped, names a file of the CI tier. */
+export function namesCiFile(args: readonly string[]): boolean {
+  return args.some((arg) => /\.ci(?:\.test(?:\.ts)?)?\$?$/.test(arg.replaceAll(/\\(?=\W)/g, '')));
 }

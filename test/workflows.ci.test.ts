@@ -6,7 +6,7 @@ import { stepsOf } from './workflow.ts';
 
 test.each([
   ['ci.yml', '.ci/run ${{ matrix.part }}'],
-  ['nightly.yml', '.ci/nightly ${{ matrix.part }}'],
+  ['long.yml', '.ci/long'],
 ])('%s passes actionlint and runs %s', async (name, command) => {
   const workflow = readFileSync(`.github/workflows/${name}`, 'utf8');
   expect((await createLinter())(workflow, name)).toEqual([]);

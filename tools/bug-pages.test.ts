@@ -17,7 +17,7 @@ import {
   type BugExample,
 } from './bug-page.ts';
 import { linkSources } from './source-links.ts';
-import { ciTest, nightlyTest } from '../test/tiered-test.ts';
+import { ciTest } from '../test/tiered-test.ts';
 
 const examples = new Map<string, BugExample>();
 
@@ -52,7 +52,7 @@ describe.each(PLANTED_BUGS)('$name', (bug) => {
     expect(runSchedule(correct, file.schedule).violation).toBeNull();
   });
 
-  nightlyTest('it shows an end-to-end violation or the expected one', () => {
+  ciTest('it shows an end-to-end violation or the expected one', () => {
     const { violation } = exampleOf(bug).counterexample.header;
     expect([violation?.property, violation?.kind]).toContainEqual(
       violation?.kind === 'end-to-end' ? 'end-to-end' : bug.breaks,

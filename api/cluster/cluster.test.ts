@@ -9,10 +9,10 @@ import { preVoting } from '../../test/peers/pre-vote.ts';
 import { terse } from '../../test/peers/terse.ts';
 import { sized } from '../../test/tier.ts';
 import { Cluster, contractCases } from './index.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** Runs for each case; five expose every broken peer below. */
-const RUNS = sized({ check: 2, nightly: 20 });
+const RUNS = sized(2);
 
 type RaftLike = Peer<RaftState, RaftMessage>;
 
@@ -178,7 +178,7 @@ describe('a scripted cluster', () => {
 });
 
 describe('the peer contract checks', () => {
-  nightlyTest.each<[string, Peer<never, never>]>([
+  ciTest.each<[string, Peer<never, never>]>([
     ['raft', raft as never],
     ['four members', terse as never],
     ['a pre-vote', preVoting as never],

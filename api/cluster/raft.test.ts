@@ -120,6 +120,6 @@ describe('after lost, duplicated and late messages, crashes and compaction', () 
         expect(applied(cluster, server).at(-1)).toBe('last');
       }
     });
-    await fc.assert(property, { numRuns: sized({ check: 2, ci: 30, nightly: 300 }) });
+    await fc.assert(property, { numRuns: sized(2, 30) });
   });
 });

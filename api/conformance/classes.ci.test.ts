@@ -4,7 +4,6 @@ import type { Peer } from '../../contract/index.ts';
 import { hostEdited, type Edit } from '../../host/class/testing.ts';
 import { hostClass, PLAIN } from '../../test/generated-classes/choices.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 import { checkConformance } from './index.ts';
 import { conformanceCases } from './cases.ts';
 
@@ -30,16 +29,12 @@ test.each([DURABLE, CRASHES])(
   },
 );
 
-nightlyTest(
-  'a class that waits for its lost calls to time out fails no case',
-  async () => {
-    const outcomes = checkConformance(await host());
-    expect(outcomes.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
-    const passed = outcomes.filter(({ outcome }) => outcome === 'passes').map(({ title }) => title);
-    expect(passed).toEqual(expect.arrayContaining([DURABLE, CRASHES]));
-  },
-  300_000,
-);
+test('a class that waits for its lost calls to time out fails no case', async () => {
+  const outcomes = checkConformance(await host());
+  expect(outcomes.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
+  const passed = outcomes.filter(({ outcome }) => outcome === 'passes').map(({ title }) => title);
+  expect(passed).toEqual(expect.arrayContaining([DURABLE, CRASHES]));
+});
 
 test.each<[string, string, Edit, object]>([
   [

@@ -31,8 +31,9 @@ import {
   type Feature,
 } from './index.ts';
 import { conformanceCases } from './cases.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { sendingWithHeartbeats } from '../../scenarios/bugs/testing/lab-bugs.ts';
+import { leading } from '../../test/tier.ts';
 
 /** Every feature of a modern Raft, on a network that loses individual messages. */
 const modern: typeof modernRaft = { ...modernRaft, inputs: ['read', 'transfer', 'reconfigure'] };
@@ -51,13 +52,13 @@ function register(name: string, check: () => void): void {
 describe('a modern Raft', () => {
   withTripwires(() => testConformance(Object.assign(register, { skip: test.skip }), modern));
 
-  nightlyTest('skips only the case about refused writes', () => {
+  ciTest('skips only the case about refused writes', () => {
     const skipped = conformanceCases(modern).filter(({ expected }) => expected === 'missing');
     expect(skipped.map(({ needs }) => needs)).toEqual([['writeFailed']]);
   });
 });
 
-nightlyTest('a case that does not apply is registered as skipped', () => {
+ciTest('a case that does not apply is registered as skipped', () => {
   const run: string[] = [];
   const skipped: string[] = [];
   const skip = (name: string): number => skipped.push(name);
@@ -71,7 +72,7 @@ nightlyTest('a case that does not apply is registered as skipped', () => {
   expect(run).toEqual(names.filter((name) => !name.startsWith('missing')));
 });
 
-nightlyTest('a missing case skips its own test if the runner passes a context', () => {
+ciTest('a missing case skips its own test if the runner passes a context', () => {
   const { check } = conformanceCases(raft).find(({ expected }) => expected === 'missing')!;
   let skips = 0;
   Reflect.apply(check, undefined, [{ skip: () => skips++ }]);
@@ -129,14 +130,18 @@ const CORRECT: readonly (readonly [string, Peer, number, ConformanceOptions['dev
   ],
 ];
 
-nightlyTest.each(CORRECT)('a Raft with %s passes', (_, peer, atLeast, deviations = {}) => {
+// These rows all expect the same, so CI takes a sample of them.
+const USUAL = CORRECT.filter(([, , atLeast, deviations]) => atLeast === 85 && !deviations);
+const SAMPLED = [...CORRECT.filter((row) => !USUAL.includes(row)), ...leading(USUAL, 0, 2)];
+
+ciTest.each(SAMPLED)('a Raft with %s passes', (_, peer, atLeast, deviations = {}) => {
   const lines = checkConformance(peer, { deviations });
   expect(lines.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
   expect(count(lines, 'passes')).toBeGreaterThanOrEqual(atLeast);
   expect(count(lines, 'deviates')).toBe(Object.keys(deviations).length);
 });
 
-nightlyTest('a WebAssembly module conforms, except for features that it lacks', async () => {
+ciTest('a WebAssembly module conforms, except for features that it lacks', async () => {
   const peer = await wasmPeer({ module: resolve('examples/wasm/raft.wasm') });
   const facts = conformanceCases(peer, { lacks: ['snapshots', 'pre-vote'] }).filter(
     ({ tier, expected }) => tier === 'facts' && expected === 'passes',
@@ -145,7 +150,7 @@ nightlyTest('a WebAssembly module conforms, except for features that it lacks', 
   for (const { check } of facts) expect(check).not.toThrow();
 });
 
-nightlyTest('a protocol with a fixed leader fails the cases that need a new leader', () => {
+ciTest('a protocol with a fixed leader fails the cases that need a new leader', () => {
   const failures = checkConformance(logShipping).filter(({ outcome }) => outcome === 'fails');
   expect(failures).toEqual([
     {
@@ -238,7 +243,7 @@ test.each([
   expect(() => conformanceCases(value as never)).toThrow(problem);
 });
 
-nightlyTest('a Raft with one timer for both roles passes every fact', () => {
+ciTest('a Raft with one timer for both roles passes every fact', () => {
   expect(passedFacts(wrapped(modern, 'one timer'))).toHaveLength(FACTS.size);
 });
 
@@ -296,7 +301,7 @@ describe('the outcome', () => {
     ]);
   });
 
-  nightlyTest('may deviate as documented', () => {
+  ciTest('may deviate as documented', () => {
     const page = readFileSync('docs/testing.md', 'utf8');
     const [, fact, reason] = /deviations = \{\s*'([^']+)':\s*'([^']+)'/.exec(page)!;
     const cases = conformanceCases(raft, { deviations: { [fact!]: reason! } });

@@ -4,7 +4,7 @@ import type { Peer } from '../../contract/index.ts';
 import { leading } from '../../test/tier.ts';
 import { conformanceCases } from './cases.ts';
 import { MISTAKES } from './testing.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { PLANTED_BUGS } from '../../scenarios/bugs/index.ts';
 import { LAB_ONLY_BUGS } from '../../scenarios/bugs/testing/lab-bugs.ts';
 
@@ -334,6 +334,6 @@ ciTest.each(leading([...sample, ...others], 4, sample.length))(
   },
 );
 
-nightlyTest.each(Object.keys(ALLOWED))('%s fails no case', (bug) => {
+ciTest.each(leading(Object.keys(ALLOWED), 0, 2))('%s fails no case', (bug) => {
   for (const { check } of conformanceCases(peers[bug]!)) expect(check).not.toThrow();
 });

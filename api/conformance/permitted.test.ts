@@ -3,7 +3,6 @@ import { describe, expect, test } from '@jest/globals';
 import type { Peer } from '../../contract/index.ts';
 import { createModernRaftPeer, createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
 import { configured, rewriting, rewritingInputs } from '../../scenarios/bugs/planting.ts';
-import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { conformanceCases, type ConformanceCase } from './cases.ts';
 
@@ -115,16 +114,10 @@ describe('a case fails instead of hanging', () => {
     expect(caseOf(flooding, 'enough to commit').check).toThrow('to end within 10000 events');
   });
 
-  ciTest.each(
-    leading<[string, RegExp]>(
-      [
-        ['throws nothing', /did not end within \d{5,6} events/],
-        ['goes on leading and serves', /95,?000/],
-      ],
-      1,
-      1,
-    ),
-  )('if a run of "%s" takes too many events', (words, error) => {
+  ciTest.each([
+    ['throws nothing', /did not end within \d{5,6} events/],
+    ['goes on leading and serves', /95,?000/],
+  ])('if a run of "%s" takes too many events', (words, error) => {
     const hasty = rewriting(raft, (effect) =>
       effect.type === 'setTimer' && effect.timer === 'heartbeat'
         ? { ...effect, minUs: 20, maxUs: 20 }

@@ -63,7 +63,7 @@ const COMPOSITIONS = {
 test.each(leading(Object.keys(COMPOSITIONS), 2))(
   'only a peer without a leader proves nothing: %s',
   async (name) => {
-    for (let seed = 1; seed <= sized({ check: 1, ci: 2, nightly: 20 }); seed++) {
+    for (let seed = 1; seed <= sized(1, 2); seed++) {
       const verdictIf = (mute) => verdictOf(COMPOSITIONS[name](mute), 10, seed);
       const verdicts = [await verdictIf(false), await verdictIf(true)];
       expect(verdicts).toEqual(['pass', 'NothingProven']);

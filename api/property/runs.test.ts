@@ -7,7 +7,7 @@ import { createRaftPeer, modernRaft, raft } from '../../raft/index.ts';
 import { checkProperty, reportOf } from '../../test/check-property.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { tierOf } from '../../test/tier.ts';
+import { isCi } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { fuzz } from '../fuzz.ts';
 import { run } from '../run.ts';
@@ -272,7 +272,7 @@ describe("a test's own assertion", () => {
 
   test('gets a small counterexample, which its path replays and its file holds', async () => {
     const failures = temporaryFolder();
-    const result = await check(correct, lowTerms, { failures }, { verbose: tierOf() !== 'check' });
+    const result = await check(correct, lowTerms, { failures }, { verbose: isCi() });
     const [{ schedule, hash }] = result.counterexample!;
     expect(schedule.decisions!.length).toBeLessThanOrEqual(6);
     expect(schedule.config.peers).toBeLessThanOrEqual(2);

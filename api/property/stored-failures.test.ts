@@ -224,7 +224,8 @@ ciTest('after an edit that keeps the bug, a further file records the new run', a
 });
 
 ciTest('a file that passes without reaching its violation is named', async () => {
-  const options = await failed(votesTwice, { untested: ['reads', 'membership changes'] });
+  const untested = ['reads', 'membership changes', 'faults'];
+  const options = await failed(votesTwice, { untested });
   const path = join(options.failures, readdirSync(options.failures)[0]);
   const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
   await check(runs(raft, options), { numRuns: 2 });

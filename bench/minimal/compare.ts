@@ -13,7 +13,7 @@ import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buildSync } from 'esbuild';
 import { cpuSecondsOf, plant, PROGRAM } from '../planted.ts';
-import { edited, REPAIRS } from '../report-time-bugs.ts';
+import { edited, REPAIRS } from '../template-bugs.ts';
 import { median } from '../rounds.ts';
 import { MUTANTS } from './mutants.ts';
 

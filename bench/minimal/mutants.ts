@@ -1,5 +1,5 @@
 /** The bugs that both simulators look for. Each is one edit of the repaired pure template. */
-import type { Edit } from '../report-time-bugs.ts';
+import type { Edit } from '../template-bugs.ts';
 
 export const MUTANTS: Readonly<Record<string, Edit>> = {
   'votes-twice': [' && isFree;', ';'],

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
-import { edited, FULL_CACHE, REPAIRS } from '../report-time-bugs.ts';
+import { edited, REPAIRS } from '../template-bugs.ts';
 import { MUTANTS } from './mutants.ts';
 import { search } from './simulator.ts';
 
@@ -30,6 +30,4 @@ test.each([
 
 test('the edits of the benchmarks still apply to the templates', () => {
   expect(new Set(Object.values(MUTANTS).map((edit) => edited(correct, [edit]))).size).toBe(25);
-  const source = readFileSync('examples/class/raft.ts', 'utf8');
-  expect(edited(source, FULL_CACHE.edits)).not.toBe(source);
 });

@@ -94,7 +94,9 @@ export async function knownBugs(): Promise<readonly Bug[]> {
       ELUSIVE.map(([peer]: [Peer]) => peer),
     ),
     ...ofTable('tests', { ...BUGS, ...CLASSES }, (make: Maker) => make()),
-    ...ofTable('tests', { ...NEEDING_FREEDOMS, ...OTHERS, ...FAULTY }, ([make]: [Maker]) => make()),
+    ...ofTable('tests', { ...NEEDING_FREEDOMS, ...OTHERS }, ([make]: [Maker]) => make()),
+    // In the releases up to 0.16.0, a row also has a seed.
+    ...ofTable('tests', FAULTY, (row: Maker | [Maker]) => [row].flat()[0]!()),
     ...ofTable('tests', OVERTAKEN, ([edits]: [unknown]) => editedClass(edits)),
     ...ofTable('template', MUTANTS, editedTemplate),
     ...(await harmfulMutants('second')).map((mutant) => ({

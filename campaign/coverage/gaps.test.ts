@@ -16,13 +16,13 @@ import type { FuzzState } from '../kinds/fuzz/fuzz.ts';
 import { RunningTotals, type Totals } from '../kinds/fuzz/totals.ts';
 import { outcomeOf, runToEnd } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { leading, sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { sized } from '../../test/tier.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const chaos = scenarioNamed('chaos')!;
 const CI_RUNS = 1_500;
 /** Enough runs to expect half of the coverage points. */
-const RUNS = sized({ check: 42, nightly: 900 });
+const RUNS = sized(42);
 const cells = catalogueOf(completePeer(chaos.peer)).cells;
 
 function run(scenario: Scenario, runs: number, peers = 5): Totals {
@@ -59,45 +59,33 @@ describe('the rates', () => {
 
 describe('the gate', () => {
   let totals = new RunningTotals().totals();
-  nightlyTest(
-    'passes for unmodified runs',
-    () => {
-      totals = run(chaos, RUNS);
-      const gaps = findGaps(chaos, totals);
-      expect([gaps.cells, gaps.contradicted]).toEqual([[], []]);
-      expect(cells.filter(({ name }) => isExpected(name, RUNS)).length).toBeGreaterThan(30);
-    },
-    60_000,
-  );
+  ciTest('passes for unmodified runs', () => {
+    totals = run(chaos, RUNS);
+    const gaps = findGaps(chaos, totals);
+    expect([gaps.cells, gaps.contradicted]).toEqual([[], []]);
+    expect(cells.filter(({ name }) => isExpected(name, RUNS)).length).toBeGreaterThan(30);
+  });
 
-  nightlyTest(
-    'passes for other cluster sizes',
-    () => {
-      for (const peers of [3, 7])
-        expect(findGaps(chaos, run(chaos, Math.ceil(RUNS / 3), peers)).cells).toEqual([]);
-    },
-    60_000,
-  );
+  ciTest('passes for other cluster sizes', () => {
+    for (const peers of [3, 7])
+      expect(findGaps(chaos, run(chaos, Math.ceil(RUNS / 3), peers)).cells).toEqual([]);
+  });
 
   const holes = [
     ['no snapshots', { snapshots: false }, /InstallSnapshot/],
     ['no crashes', { faults: ['pause', 'partition', 'jump-clock'], adversaries: false }, /crash/],
   ] as const;
 
-  nightlyTest.each(leading(holes, 1, 1))(
-    'detects a gap: %s',
-    (_name, changes, missing) => {
-      const holed: Scenario = {
-        ...chaos,
-        draw: (seed, peers) =>
-          drawSwarm(seed, peers, { ...EVERYTHING, ...(changes as Partial<typeof EVERYTHING>) }),
-      };
-      const gaps = findGaps(holed, run(holed, 50));
-      expect(gaps.cells.some((name) => missing.test(name))).toBe(true);
-      expect(listGaps(gaps, 'chaos')).not.toEqual([]);
-    },
-    60_000,
-  );
+  ciTest.each(holes)('detects a gap: %s', (_name, changes, missing) => {
+    const holed: Scenario = {
+      ...chaos,
+      draw: (seed, peers) =>
+        drawSwarm(seed, peers, { ...EVERYTHING, ...(changes as Partial<typeof EVERYTHING>) }),
+    };
+    const gaps = findGaps(holed, run(holed, 50));
+    expect(gaps.cells.some((name) => missing.test(name))).toBe(true);
+    expect(listGaps(gaps, 'chaos')).not.toEqual([]);
+  });
 
   test('names exactly the expected cells that are missing', () => {
     const emptied: Totals = { ...totals, tally: { ...totals.tally, cells: {} } };

@@ -76,7 +76,7 @@ test.each(
   const scenario = { ...scenarioNamed(name), peer };
   const names = unobservable(scenario);
   expect(names).toContain(example);
-  for (let low = 1; low <= sized({ check: 3, nightly: 300 }); low++) {
+  for (let low = 1; low <= sized(3); low++) {
     const seed = { high: 0, low };
     const { tally } = runSchedule(peer, { scenario: name, seed, ...scenario.draw(seed, 3) });
     expect(names.filter((each) => tally.situations[each] > 0)).toEqual([]);

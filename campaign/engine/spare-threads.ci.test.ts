@@ -1,3 +1,4 @@
+// @isolated: it mocks modules.
 /** Threads that are prepared for a round of the watch. Their tasks run in this thread. */
 import { expect, jest, test } from '@jest/globals';
 

@@ -1,3 +1,4 @@
+// @isolated: it needs real threads.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';

@@ -281,7 +281,7 @@ describe('every schedule that the reader accepts can be run', () => {
         expect(['pass', 'violation', 'limit']).toContain(result.verdict);
         expect(result.violation?.kind).not.toBe('contract');
       }),
-      { numRuns: sized({ check: 6, nightly: 800 }) },
+      { numRuns: sized(6) },
     );
   });
 });

@@ -1,13 +1,9 @@
 /** A violation survives whatever the peer does in the runs that follow it. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { leading } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
-
-jest.setTimeout(300_000);
 
 /** A folder with a peer that votes twice, and runs `code` before each step. */
 function project(code: string): string {
@@ -56,7 +52,7 @@ const PEERS: readonly (readonly [name: string, code: string, words: RegExp])[] =
   ],
 ];
 
-nightlyTest.each(leading(PEERS, 1, 1))('a peer that %s', async (_, peer, words) => {
+test.each(PEERS)('a peer that %s', async (_, peer, words) => {
   const cwd = project(peer);
   const args = `${FUZZ} ${REPORTS} --patience 2s`.split(' ');
   const { code, out } = await runProgramAlone(args, { cwd });
@@ -66,7 +62,7 @@ nightlyTest.each(leading(PEERS, 1, 1))('a peer that %s', async (_, peer, words) 
   expect(code).toBe(1);
 });
 
-nightlyTest('a signal ends a rerun that hangs, and all reports are written', async () => {
+test('a signal ends a rerun that hangs, and all reports are written', async () => {
   const cwd = project('if (isSmall) { writeSync(1, "stuck\\n"); for (;;); }');
   const path = join(cwd, 'peer.mjs');
   writeFileSync(path, `import { writeSync } from 'node:fs';\n${readFileSync(path, 'utf8')}`);
@@ -121,7 +117,7 @@ const [{ wait }, cell] = [Atomics, new Int32Array(new SharedArrayBuffer(4))];`;
   expect(readdirSync(join(cwd, 'failures'))).toContainEqual(expect.stringMatching(/^vote-once-/));
 });
 
-nightlyTest('a signal during a diagnosis does not make a known failure new', async () => {
+test('a signal during a diagnosis does not make a known failure new', async () => {
   // Only a diagnosis records the run, and so turns the peer's diagnostics on.
   const cwd = project(`if (config.diagnostics && !isMainThread && existsSync('slow') && !kept[0]) {
     kept.push(kill(pid, 'SIGINT'), wait(cell, 0, 0, 3_000));
@@ -141,7 +137,7 @@ const [{ wait }, cell, { kill, pid }] = [Atomics, new Int32Array(new SharedArray
 /** Hangs in every run that is frozen, as reruns are. */
 const FROZEN = 'if (isFrozen) for (;;);';
 
-nightlyTest.each([
+test.each([
   ['lab TestReElection2A --seeds 2..200 --jobs 1', /FAILED TestReElection2A/],
   ['crash-points 1 --scenario calm --limit 20', /VIOLATION of/],
 ])('%s reports a failure whose rerun hangs', async (command, words) => {
@@ -152,7 +148,7 @@ nightlyTest.each([
   expect(code).toBe(1);
 });
 
-nightlyTest.each([FUZZ, 'shrink 1 --peer peer.mjs --strategy macros --servers 3'])(
+test.each([FUZZ, 'shrink 1 --peer peer.mjs --strategy macros --servers 3'])(
   '%s keeps the best schedule if that cannot be run again',
   async (command) => {
     const cwd = project(`if (isSmall) writeFileSync('hangs', '');

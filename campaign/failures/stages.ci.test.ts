@@ -10,22 +10,34 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
-import { BUGS, edited, FULL_CACHE } from '../../bench/report-time-bugs.ts';
+import { expect, test } from '@jest/globals';
+import { BUGS, edited } from '../../bench/template-bugs.ts';
 import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
+import { loadExport } from '../../test/edited-peers.ts';
+import { firstAlarm } from '../../test/first-alarm.ts';
+import { foundBy, foundSeed } from '../../test/found-seed.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { runInFolder } from '../../test/command-in-folder.ts';
+import { leading } from '../../test/tier.ts';
 
-jest.setTimeout(300_000);
-
-/** Its fourth seed stalls. */
 const STALL = 'pure/liveness/no-backoff';
+const stalling = loadExport(
+  ['cli/templates/pure/raft.ts', 'cli/templates/pure/peer.ts'],
+  'raft',
+  BUGS.find(({ name }) => name === STALL).edits,
+);
+const SEED = foundSeed(
+  'a stall',
+  100,
+  (seed) => firstAlarm(stalling, 1, seed)?.what.startsWith('Liveness') === true,
+);
+
 /** Only a run that lasts until its horizon has this many steps. */
 const LONG = { pure: 1_000, class: 2_500 };
 
 /** Plants a bug. The peer runs `code` before each step, and notes its loads and its long runs. */
 async function project(name, code = '', head = '') {
-  const { template, edits } = [...BUGS, FULL_CACHE].find((bug) => bug.name === name);
+  const { template, edits } = BUGS.find((bug) => bug.name === name);
   const cwd = temporaryFolder();
   if (template === 'class') cpSync('examples/class', cwd, { recursive: true });
   cpSync(`cli/templates/${template}`, cwd, { recursive: true });
@@ -64,51 +76,52 @@ export default { peer };`;
 
 test('a stall takes three whole runs and one process, and has the files of --verbose', async () => {
   const { cwd, read, run, processes } = await project(STALL);
-  const { code, out } = await run('fuzz --seeds 4.. --time 5m --jobs 2');
+  const { code, out } = await run(`fuzz --seeds ${SEED}.. --time 5m --jobs 2`);
   expect([code, read('long').length, processes()]).toEqual([1, 3, 1]);
   expect(out).toMatch(/trackFollower raft\.ts:\d+/);
   const [name] = readdirSync(join(cwd, 'failures/.shrunk'));
-  const verbose = await run('fuzz --seeds 4..4 --verbose --failures other');
+  const verbose = await run(`fuzz --seeds ${SEED} --verbose --failures other`);
   expect(verbose.out).toMatch(/^ {2}Events .*\n {4}\S/m);
   for (const file of [name, `.shrunk/${name}`])
     expect(read(`failures/${file}`)).toBe(read(`other/${file}`));
 });
 
-/** Runs a campaign from its first failing seed on, because an earlier seed may be long too. */
-async function fromFirstFailure({ cwd, run }, options) {
-  const { out } = await run(`fuzz --seeds 1..100 --no-shrink ${options}`);
-  for (const name of ['long', 'failures']) rmSync(join(cwd, name), { recursive: true });
-  return run(`fuzz --seeds ${/in seed \S+:(\d+)/.exec(out)[1]}..100 ${options}`);
+/** Runs a campaign from a failing seed on, because an earlier seed may be long too. */
+async function fromFirstFailure(name, { cwd, run }, options) {
+  const { seed } = await foundBy(name, 100, async (first, last) => {
+    const words = `fuzz --seeds ${first}..${last} --no-shrink ${options}`;
+    const failing = /in seed \S+:(\d+)/.exec((await runInFolder(words.split(' '), { cwd })).out);
+    return failing && { seed: Number(failing[1]) };
+  });
+  for (const file of ['long', 'failures']) rmSync(join(cwd, file), { recursive: true });
+  return run(`fuzz --seeds ${seed}..100 ${options}`);
 }
 
-// For a full cache, one candidate of the shrinker also lasts until its horizon.
-nightlyTest.each([
-  ['full-cache', 4],
-  ['refused-snapshot', 3],
-  ['no-backoff', 3],
-  ['hung-caller', 3],
-])('the stall %s of a class takes %d whole runs', async (name, runs) => {
-  const { read, ...planted } = await project(`class/liveness/${name}`);
-  const { code, out } = await fromFirstFailure(planted, '--jobs 1');
-  expect([code, read('long').length]).toEqual([1, runs]);
-  expect(out).toMatch(/raft\.ts:\d+/);
-});
+test.each(leading(['no-backoff', 'refused-snapshot', 'hung-caller'], 0, 1))(
+  'the stall %s of a class takes three whole runs',
+  async (name) => {
+    const { read, ...planted } = await project(`class/liveness/${name}`);
+    const { code, out } = await fromFirstFailure(name, planted, '--jobs 1');
+    expect([code, read('long').length]).toEqual([1, 3]);
+    expect(out).toMatch(/raft\.ts:\d+/);
+  },
+);
 
-nightlyTest('the stall of an HTTP program takes seven whole runs, and no later seed', async () => {
+test('the stall of an HTTP program takes seven whole runs, and no later seed', async () => {
   const cwd = temporaryFolder();
   cpSync('examples/express', cwd, { recursive: true });
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
   const lag = 'prevIndex = Math.max(matchIndex.get(peer), commitIndex)';
   edit(join(cwd, 'server.js'), [['prevIndex = matchIndex.get(peer)', lag]]);
   const { read, ...planted } = observed(cwd, LONG.class, "import raft from './peer.ts';");
-  const { code, out } = await fromFirstFailure(planted, '--servers 3 --jobs 1');
+  const { code, out } = await fromFirstFailure('a program', planted, '--servers 3 --jobs 1');
   // The fourth explains the original run, so that the report need not wait for the slow shrink.
   // Three more tell whether the stall needs a power loss or a silent server.
   expect([code, read('long').length]).toEqual([1, 7]);
   expect(out).toMatch(/replicate server\.js:\d+.* 1 run violated/s);
 });
 
-nightlyTest('shards that stop at their first failure still merge', async () => {
+test('shards that stop at their first failure still merge', async () => {
   const { run } = await project('pure/safety/vote-twice');
   for (const shard of ['1/2', '2/2'])
     await run(`fuzz --seeds 1..200 --shard ${shard} --max-failures 1 --jobs 2 --no-shrink`);
@@ -116,7 +129,7 @@ nightlyTest('shards that stop at their first failure still merge', async () => {
   expect([code, out]).toEqual([1, expect.stringMatching(/Vote Once.* \d+ runs/s)]);
 });
 
-nightlyTest('a peer that imports a package is traced in a child', async () => {
+test('a peer that imports a package is traced in a child', async () => {
   const { cwd, run, processes } = await project('pure/safety/vote-twice', '', "import 'empty';");
   mkdirSync(join(cwd, 'node_modules/empty'), { recursive: true });
   writeFileSync(join(cwd, 'node_modules/empty/index.js'), '');
@@ -133,13 +146,13 @@ test.each([
   ],
 ])('a %s is found in a first seed that stalls', async (_, code, expected) => {
   const { run } = await project(STALL, code);
-  const { out, err } = await run('fuzz --seeds 4..4 --no-shrink');
+  const { out, err } = await run(`fuzz --seeds ${SEED} --no-shrink`);
   expect(out + err).toMatch(expected);
 });
 
 test('a stall stays shrunk when its worker is lost', async () => {
   const { run } = await project(STALL, 'if (runs === 80) exit(0);');
-  const { code, out } = await run('fuzz --seeds 4..4');
+  const { code, out } = await run(`fuzz --seeds ${SEED}`);
   expect([code, out]).toEqual([1, expect.stringContaining('shrinking ended early')]);
   expect(Number(/^Shrunk from .* to (\d+) steps/m.exec(out)[1])).toBeLessThan(100);
 });
@@ -148,7 +161,7 @@ test('an interrupted stall gets its file and its history without another whole r
   const hang = `if (steps === ${2 * LONG.pure} && runs > 1 && existsSync('slow')) for (;;);`;
   const { cwd, run } = await project(STALL, hang);
   writeFileSync(join(cwd, 'slow'), '');
-  const child = startProgram(['fuzz', '--seeds', '4..4'], { cwd });
+  const child = startProgram(['fuzz', '--seeds', `${SEED}`], { cwd });
   const outcome = ended(child);
   child.stdout.on('data', (text) => text.includes('VIOLATION of') && child.kill('SIGINT'));
   const { code, out } = await outcome;

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { Sequence } from '../../sim/random/choose.ts';
 import { sized } from '../../test/tier.ts';
 import { ERROR, failureBound } from './bound.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 describe('known values of the bound', () => {
   test('is slightly above 3/n without a failure', () => {
@@ -55,11 +55,11 @@ function wrongOf(
 }
 
 describe('checked after every run, the bound is wrong in at most 5 % of histories', () => {
-  const histories = sized({ check: 100, nightly: 20_000 });
+  const histories = sized(100);
   // Three standard errors above the allowed rate.
   const most = ERROR + 3 * Math.sqrt((ERROR * (1 - ERROR)) / histories);
 
-  nightlyTest.each([0.3, 0.05, 0.01, 0.002])('%d of all runs fail', (share) => {
+  ciTest.each([0.3, 0.05, 0.01, 0.002])('%d of all runs fail', (share) => {
     expect(wrongOf(share, 3_000, histories, failureBound)).toBeLessThan(most);
   });
 

@@ -17,7 +17,7 @@ import { parseJournal } from './file.ts';
 import { FuzzJournal } from '../kinds/fuzz/journal.ts';
 import { findResults, mergeResults, type Merged } from './merge.ts';
 import { resultName } from './writer.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const scenario = scenarioNamed('canary@uniform')!;
 
@@ -102,7 +102,7 @@ beforeAll(async () => {
   whole = essence(await run(asked(), temporaryFolder()));
 });
 
-nightlyTest(
+ciTest(
   'any split merges to the unsharded result, in any order and after kill and resume',
   async () => {
     const parts = fc.integer({ min: 1, max: 32 });
@@ -127,7 +127,7 @@ nightlyTest(
         expect(mergedEssence(merged)).toEqual(whole);
         rmSync(directory, { recursive: true });
       }),
-      { numRuns: sized({ check: 1, nightly: 300 }) },
+      { numRuns: sized(1) },
     );
   },
 );

@@ -10,7 +10,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { claimJournal, thisProcess } from './ownership.ts';
 import { openJournal } from '../kinds/fuzz/journal.ts';
 import { sized } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const DEAD = { pid: 2 ** 31, started: '' };
 
@@ -41,19 +41,19 @@ test('exactly one process takes over the claim of a dead owner', () => {
   expect(readdirSync(join(path, '..'))).toEqual([]);
 });
 
-nightlyTest('the process that opens a journal becomes its owner', async () => {
+ciTest('the process that opens a journal becomes its owner', async () => {
   const journal = cutOff(temporaryFolder(), await halfWay());
   expect(openJournal(journal).corpus).toBe(corpus);
   expect(errorOf(() => openJournal(journal)).message).toContain(`as process ${process.pid}`);
   expect(readdirSync(join(journal, '..'))).toContain(basename(journal));
 });
 
-nightlyTest('only one of several concurrent processes resumes', async () => {
+ciTest('only one of several concurrent processes resumes', async () => {
   const directory = temporaryFolder();
   const corpusOfNone = createHash('sha256').digest('hex').slice(0, 16);
   const asked = {
     ...request,
-    spec: { ...request.spec, lastSeed: BigInt(sized({ check: 60, nightly: 500 })) },
+    spec: { ...request.spec, lastSeed: BigInt(sized(60)) },
     maxFailures: 100,
   };
   const journal = cutOff(directory, await halfWay(), asked);

@@ -5,8 +5,6 @@ import { Worker } from 'node:worker_threads';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { LOCATION_QUERY, locateWorker } from './inspector.ts';
 
-jest.setTimeout(60_000);
-
 const workers: Worker[] = [];
 
 afterEach(async () => {

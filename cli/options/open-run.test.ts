@@ -7,10 +7,11 @@ import { thisEngine } from '../../project/files/this-engine.ts';
 import { drawn } from '../../record/testing.ts';
 import { printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
 import { fileOfBug } from '../../test/marked-bugs.ts';
-import { runProgramAlone, type Ended } from '../../test/program.ts';
+import { type Ended } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { openNamedRun } from './open-run.ts';
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 const directory = temporaryFolder();
 const FILE = fileOfBug('double-vote');
@@ -105,39 +106,35 @@ describe('a trace', () => {
   });
 });
 
-nightlyTest(
-  'after a fix, a file opens with a note, and any other violation is reported',
-  async () => {
-    const cwd = temporaryFolder();
-    const cli = (...args: string[]): Promise<Ended> =>
-      runProgramAlone([...args, '--peer', 'peer.ts'], { cwd });
-    const writePeer = (rules: string): void =>
-      writeFileSync(
-        join(cwd, 'peer.ts'),
-        `import { createRaftPeer } from 'raft-sim/raft';
+ciTest('after a fix, a file opens with a note, and any other violation is reported', async () => {
+  const cwd = temporaryFolder();
+  const cli = (...args: string[]): Promise<Ended> =>
+    runInFolder([...args, '--peer', 'peer.ts'], { cwd });
+  const writePeer = (rules: string): void =>
+    writeFileSync(
+      join(cwd, 'peer.ts'),
+      `import { createRaftPeer } from 'raft-sim/raft';
 export const mine = { ...createRaftPeer({ ${rules} }), name: 'mine' };`,
-      );
-    writePeer('mayVoteFor: () => true');
-    await cli('shrink', '2', '--scenario', 'chaos', '-o', 'bug.json');
-    await cli('shrink', '2', '--scenario', 'chaos', '--runs', '1', '-o', 'whole.json');
+    );
+  writePeer('mayVoteFor: () => true');
+  await cli('shrink', '2', '--scenario', 'chaos', '-o', 'bug.json');
+  await cli('shrink', '2', '--scenario', 'chaos', '--runs', '1', '-o', 'whole.json');
 
-    writePeer('');
-    const { code, out } = await cli('replay', 'bug.json');
-    expect([code, out]).toEqual([0, expect.stringContaining('the recorded violation is gone')]);
-    expect(out).toContain("fuzz --scenario chaos --servers 2..5 --peer 'peer.ts#mine'");
-    // The repair also changes a step of the whole run before the faulty one.
-    const whole = await cli('replay', 'whole.json');
-    expect([whole.code, whole.out]).toEqual([
-      0,
-      expect.stringMatching(/may be stale.*Skipped +1 of/s),
-    ]);
-    const stepped = await cli('step', 'bug.json', '--at-cause');
-    expect(stepped).toMatchObject({ code: 0, out: expect.stringContaining('violation is gone') });
+  writePeer('');
+  const { code, out } = await cli('replay', 'bug.json');
+  expect([code, out]).toEqual([0, expect.stringContaining('the recorded violation is gone')]);
+  expect(out).toContain("fuzz --scenario chaos --servers 2..5 --peer 'peer.ts#mine'");
+  // The repair also changes a step of the whole run before the faulty one.
+  const whole = await cli('replay', 'whole.json');
+  expect([whole.code, whole.out]).toEqual([
+    0,
+    expect.stringMatching(/may be stale.*Skipped +1 of/s),
+  ]);
+  const stepped = await cli('step', 'bug.json', '--at-cause');
+  expect(stepped).toMatchObject({ code: 0, out: expect.stringContaining('violation is gone') });
 
-    writePeer("mayVoteFor: () => { throw new Error('oops'); }");
-    const other = await cli('replay', 'bug.json');
-    expect(other.code).toBe(1);
-    expect(other.out).toMatch(/NOT reproduced.*now ends in a violation of Peer Contract/s);
-  },
-  120_000,
-);
+  writePeer("mayVoteFor: () => { throw new Error('oops'); }");
+  const other = await cli('replay', 'bug.json');
+  expect(other.code).toBe(1);
+  expect(other.out).toMatch(/NOT reproduced.*now ends in a violation of Peer Contract/s);
+});

@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { parseLabTests } from '../commands/lab/lab.ts';
 import { parseDuration, parsePeerRange, parseSeedRange } from './parse.ts';
 import { readStepTimeoutMs } from './setup.ts';
@@ -64,7 +64,7 @@ test('-o - is stdout', async () => {
   expect((await run('coverage', '--json', '-', '--html', '-')).err).toContain('cannot both write');
 });
 
-nightlyTest('fuzz runs the seeds of a list and no others, also in shards', async () => {
+ciTest('fuzz runs the seeds of a list and no others, also in shards', async () => {
   const folder = temporaryFolder();
   const fuzz = ['fuzz', '--strategy', 'uniform', '--servers', '3'];
   const report = async (...args: string[]): Promise<{ title: string; hash: string }> =>

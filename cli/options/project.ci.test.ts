@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from '@jest/globals';
 import { edit } from '../../test/journals.ts';
 import { isJournalWithSeeds } from '../../test/kill.ts';
-import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
+import { ended, startProgram } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 const cwd = temporaryFolder();
 
@@ -33,7 +33,7 @@ const config = (invariants: string) => `
   });`;
 
 const FUZZ = 'fuzz --scenario my-scenario --strategy my-strategy --servers 3';
-const cli = (words: string) => runProgramAlone(words.split(' '), { cwd });
+const cli = (words: string) => runInFolder(words.split(' '), { cwd });
 const journalsIn = (folder: string) =>
   readdirSync(join(cwd, folder)).filter((name) => name.endsWith('.journal'));
 
@@ -66,7 +66,7 @@ test('every field takes effect in worker threads', () => {
   });
 });
 
-nightlyTest('shards merge to the same report, also if one is run twice', async () => {
+test('shards merge to the same report, also if one is run twice', async () => {
   for (const shard of [1, 2, 2])
     await reportOf(`${FUZZ} --seeds 1..120 --jobs 1 --shard ${shard}/2`);
   expect(await reportOf('merge results')).toEqual(whole);
@@ -81,7 +81,7 @@ nightlyTest('shards merge to the same report, also if one is run twice', async (
   }
 });
 
-nightlyTest('an interrupted campaign resumes to the same report', async () => {
+test('an interrupted campaign resumes to the same report', async () => {
   // The journal holds no seed in the first two seconds.
   writeFileSync(join(cwd, 'slow'), '');
   const child = startProgram(`${FUZZ} --seeds 1..120 --jobs 1`.split(' '), { cwd });
@@ -96,7 +96,7 @@ nightlyTest('an interrupted campaign resumes to the same report', async () => {
   expect(await reportOf('fuzz --resume --jobs 1')).toEqual(whole);
 });
 
-nightlyTest('--since continues, and reports a result that it cannot read', async () => {
+test('--since continues, and reports a result that it cannot read', async () => {
   const since = `${FUZZ} --since history --time 1s --jobs 1`;
   const first = await reportOf(since);
   expect(Number((await reportOf(since)).seeds.first)).toBe(Number(first.seeds.last) + 1);

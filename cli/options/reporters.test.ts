@@ -8,7 +8,7 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { formatAnnotation, formatJobSummary } from '../output/github.ts';
 import { formatJunit } from '../output/junit.ts';
 import { Reporters } from './reporters.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const folder = temporaryFolder();
 const path = (name: string): string => join(folder, name);
@@ -48,7 +48,7 @@ const [schema, ...files] = process.argv.slice(1);
 const validator = XsdValidator.fromDoc(XmlDocument.fromString(readFileSync(schema, 'utf8')));
 for (const file of files) validator.validate(XmlDocument.fromString(readFileSync(file, 'utf8')));`;
 
-nightlyTest.each(['JUnit.xsd', 'jenkins-junit.xsd'])(
+ciTest.each(['JUnit.xsd', 'jenkins-junit.xsd'])(
   'junit conforms to %s for any text from a peer',
   (name) => {
     const hostile = { ...report.failures[0]!, message: 'a <b> & "c" \u0000\u001B[31m \uD800 ]]>' };

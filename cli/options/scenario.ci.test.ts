@@ -1,16 +1,15 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
-import { runProgramAlone, type Ended } from '../../test/program.ts';
+import { expect, test } from '@jest/globals';
+import { type Ended } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-
-jest.setTimeout(120_000);
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 /** Runs a command in a project whose configuration names `scenario`. */
 function runWith(scenario: string, command: string): Promise<Ended> {
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'raft-sim.config.mjs'), `export default { scenario: '${scenario}' };`);
-  return runProgramAlone(command.split(' '), { cwd });
+  return runInFolder(command.split(' '), { cwd });
 }
 
 test('the configuration names the scenario of seeds, and the command line overrides it', async () => {

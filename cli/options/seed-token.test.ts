@@ -14,11 +14,11 @@ import { createRaftPeer, raft } from '../../raft/index.ts';
 import { checkProperty } from '../../test/check-property.ts';
 import { run } from '../../test/command-line.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { parseSeedRange } from './parse.ts';
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 const hashIn = ({ out }: { out: string }) => /\b[0-9a-f]{16}\b/.exec(out)![0];
 
@@ -106,7 +106,7 @@ export const lowTerms = withInvariant(raft, { name: 'Low Terms', holds: (s) => s
       const [, replay] = Array.from(message.matchAll(/raft-sim -- (.*)/g), ([, words]) =>
         words!.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", '')),
       );
-      const inProject = (...args: string[]) => runProgramAlone(args, { cwd: folder });
+      const inProject = (...args: string[]) => runInFolder(args, { cwd: folder });
       return { folder, inProject, replay: replay!, file: file!, run: result.counterexample![0] };
     } finally {
       process.chdir(before);

@@ -4,12 +4,9 @@
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { runProgramAlone, type Ended } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
-
-jest.setTimeout(300_000);
 
 const directory = temporaryFolder();
 
@@ -111,25 +108,16 @@ describe('a configuration file', () => {
     writeFileSync(join(directory, 'configured', 'raft-sim.config.ts'), text);
   });
 
-  nightlyTest(
-    'is found from a subfolder, and sets the peer, the options and the failure directory',
-    async () => {
-      const { out, code } = await runBelow(
-        'fuzz',
-        '--seeds',
-        '1..60',
-        '--end-to-end',
-        '--no-shrink',
-      );
-      expect(out).toContain('VIOLATION of No Term Three');
-      expect(out).toContain('Disabled   Election Safety, Log Matching, Vote Once;');
-      expect(out).toContain('../found/no-term-three-');
-      expect(code).toBe(1);
-      const again = join('..', 'found', firstFailure('configured/found'));
-      const replayed = await runBelow('replay', again);
-      expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining('reproduced: ')]);
-    },
-  );
+  test('is found from a subfolder, and sets the peer, the options and the failure directory', async () => {
+    const { out, code } = await runBelow('fuzz', '--seeds', '1..60', '--end-to-end', '--no-shrink');
+    expect(out).toContain('VIOLATION of No Term Three');
+    expect(out).toContain('Disabled   Election Safety, Log Matching, Vote Once;');
+    expect(out).toContain('../found/no-term-three-');
+    expect(code).toBe(1);
+    const again = join('..', 'found', firstFailure('configured/found'));
+    const replayed = await runBelow('replay', again);
+    expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining('reproduced: ')]);
+  });
 
   test('is overridden by the command line, and adds names that flags can use', async () => {
     const { out, code } = await runBelow(

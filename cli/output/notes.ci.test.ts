@@ -2,15 +2,15 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 function project(source, file, ...edit) {
   const cwd = temporaryFolder();
   cpSync(source, cwd, { recursive: true });
   writeFileSync(join(cwd, file), readFileSync(join(cwd, file), 'utf8').replace(...edit));
   return async (words) => {
-    const { code, out } = await runProgramAlone([...words.split(' '), '--peer', 'peer.ts'], {
+    const { code, out } = await runInFolder([...words.split(' '), '--peer', 'peer.ts'], {
       cwd,
     });
     return { code, text: out.replaceAll(/\s+/g, ' ') };

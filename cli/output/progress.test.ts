@@ -1,3 +1,4 @@
+// @isolated: it replaces the timers.
 import { expect, jest, test } from '@jest/globals';
 import { recentRate } from './format.ts';
 import { createProgress, showStage } from './progress.ts';

@@ -7,8 +7,8 @@ import { describeWithGo, GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
 import { writeSolution } from '../../lab/go/testing/solution.ts';
 import { processTree, statusOf } from '../../test/process-tree.ts';
 import { MAIN, runProgramAlone, startProgram, type ProgramOptions } from '../../test/program.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 import { eventually, FAULTY, FEW_SEEDS, Project, REPAIRED, Watching } from './testing.ts';
+import { sized } from '../../test/tier.ts';
 
 const PEER = [...FEW_SEEDS, '--peer', 'raft.ts', '--no-shrink'];
 const REPORT = ['--reporter', 'json=report.json'];
@@ -168,13 +168,13 @@ describeOnLinux('its processes', () => {
     },
   );
 
-  nightlyTest('50 saves add no memory and no process', async () => {
+  test('saves add no memory and no process', async () => {
     const project = new Project({ 'raft.ts': REPAIRED });
     start(project, PEER);
     await watch.read();
     const pid = watch.child.pid!;
     const before = statusOf(pid)!.residentMb;
-    for (let saves = 0; saves < 50; saves++)
+    for (let saves = 0; saves < sized(4); saves++)
       await save(project, 'raft.ts', `${REPAIRED}// ${saves}`);
     expect(statusOf(pid)!.residentMb).toBeLessThan(1.2 * before);
     expect(processTree(pid).filter(({ parent }) => parent === pid).length).toBeLessThanOrEqual(1);

@@ -80,7 +80,7 @@ describe.each([
   let [use, probe] = [] as ((settings: Settings) => unknown)[];
   beforeAll(async () => {
     [use, probe] = await Promise.all([swallowed, tested].map(load));
-  }, 60_000);
+  });
 
   test.each(USES.map((each, at) => [...each, at] as const))('%s in %s', (path, __, argument) => {
     const place = `${file}:${argument + 2}`;

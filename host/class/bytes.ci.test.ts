@@ -3,7 +3,6 @@ import { expect, test } from '@jest/globals';
 import { runSchedule } from '../../sim/run.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   drawSeed,
@@ -49,14 +48,14 @@ const ENCODED: readonly Edit[] = [
   ['SNAPSHOT_EVERY = 20', 'SNAPSHOT_EVERY = 4'],
 ];
 
-const SEEDS = sized({ check: 2, ci: 5, nightly: 500 });
+const SEEDS = sized(2, 5);
 const CHECKS = ['Vote Once', 'Acknowledged Kept', 'Log Matching', 'Restart Truth'];
 
 test('a class gets back the types that it sent and stored, and keeps its checks', async () => {
   const results = runSeeds(await hostEdited(temporaryFolder(), ASYNC_CLASS, ENCODED), 1, SEEDS);
   expect(outcomeOf(results)).toBeNull();
   expect(CHECKS.filter((check) => evaluationsOf(results, check) === 0)).toEqual([]);
-}, 600_000);
+});
 
 test('a bug is found through the bytes', async () => {
   const forgets: Edit = [
@@ -82,27 +81,21 @@ test('the options that read messages and entries get the same types', async () =
   expect([...seen].sort()).toEqual(['Buffer', 'bigint']);
 });
 
-nightlyTest(
-  'a class that saves new copies of all its entries writes only the new ones',
-  async () => {
-    const hashes = async (convert: string) => {
-      const edits: Edit[] = [
-        ['file.log),', `${convert}.map((entry) => ({ ...entry, term: BigInt(entry.term) }))),`],
-        [
-          'disk.entries()',
-          'disk.entries().map((entry) => ({ ...entry, term: Number(entry.term) }))',
-        ],
-      ];
-      const results = runSeeds(
-        await hostEdited(temporaryFolder(), SYNC_CLASS, convert ? edits : []),
-        1,
-        3,
-      );
-      return [outcomeOf(results), results.map(({ hash }) => hash)];
-    };
-    expect(await hashes('file.log')).toEqual(await hashes(''));
-  },
-);
+test('a class that saves new copies of all its entries writes only the new ones', async () => {
+  const hashes = async (convert: string) => {
+    const edits: Edit[] = [
+      ['file.log),', `${convert}.map((entry) => ({ ...entry, term: BigInt(entry.term) }))),`],
+      ['disk.entries()', 'disk.entries().map((entry) => ({ ...entry, term: Number(entry.term) }))'],
+    ];
+    const results = runSeeds(
+      await hostEdited(temporaryFolder(), SYNC_CLASS, convert ? edits : []),
+      1,
+      3,
+    );
+    return [outcomeOf(results), results.map(({ hash }) => hash)];
+  };
+  expect(await hashes('file.log')).toEqual(await hashes(''));
+});
 
 test('a Buffer has the members of its JSON', async () => {
   const hosted = await hostEdited(temporaryFolder(), ASYNC_CLASS, [

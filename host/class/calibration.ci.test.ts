@@ -1,7 +1,6 @@
 /** A guess about the messages and entries of a class is used only if the learning run proves it. */
 import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   evaluationsOf,
@@ -45,7 +44,7 @@ test('the flag of an envelope does not turn a request into a reply', async () =>
   expect(runSeeds(peer, 1, 10).at(-1)!.violation?.property).toBe('Election Restriction');
 });
 
-nightlyTest.each([
+test.each([
   ['of its own term', [GRANTS_ALL], 'Election Restriction'],
   ['at all', [GRANTS_ALL, GRANTS_OLD], 'Stale Messages Ignored'],
 ] as const)('a class that refuses no vote %s still fails', async (_, edits, check) => {

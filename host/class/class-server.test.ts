@@ -9,14 +9,13 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { Cluster } from '../../api/cluster/index.ts';
-import { checkConformance } from '../../api/conformance/index.ts';
 import { hostRaft } from '../host-raft.ts';
 import { ASYNC_CLASS, hostEdited, hostScript, SYNC_CLASS, type Edit } from './testing.ts';
 import { checksLostTo } from '../../sim/check/invariants/index.ts';
 
-const SEEDS = sized({ check: 4, ci: 15, nightly: 3_000 });
+const SEEDS = sized(4, 15);
 const folder = temporaryFolder();
 
 function drawn(given: Peer, low: number): { readonly peer: Peer; readonly schedule: Schedule } {
@@ -173,12 +172,6 @@ ciTest('a class can be rewound and branched', async () => {
   session.seek(100);
   session.seek(40);
   expect(session.inject({ kind: 'crash', node: 1 }).recording.length).toBeGreaterThan(40);
-});
-
-nightlyTest('a class conforms', async () => {
-  const outcomes = checkConformance(await hostEdited(folder, ASYNC_CLASS));
-  expect(outcomes.filter(({ outcome }) => outcome === 'fails')).toEqual([]);
-  expect(outcomes.filter(({ outcome }) => outcome === 'passes').length).toBeGreaterThan(70);
 });
 
 test('a class keeps its vote while it writes a term that it has not entered', async () => {

@@ -4,7 +4,6 @@ import { runSchedule } from '../../sim/run.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 import {
   ASYNC_CLASS,
   drawSeed,
@@ -81,21 +80,15 @@ const SCENARIOS = [
   'partial',
 ];
 
-nightlyTest.each(leading(SCENARIOS, 0, 3))(
-  'a correct lease and deadline pass in %s',
-  async (scenario) => {
-    const peer = await hostEdited(folder, ASYNC_CLASS, [...lease(100), ...DEADLINE]);
-    const seeds =
-      scenario === 'adaptive-5'
-        ? sized({ check: 20, nightly: 2_000 })
-        : sized({ check: 2, nightly: 50 });
-    const results = runSeeds(peer, 1, seeds, scenario);
-    expect(outcomeOf(results)).toBeNull();
-    expect(evaluationsOf(results, 'Fresh Reads')).toBeGreaterThan(0);
-    // Every read looks at the clock, so none has to hear from a quorum.
-    expect(evaluationsOf(results, 'Read Quorum')).toBe(0);
-  },
-);
+test.each(leading(SCENARIOS, 0, 3))('a correct lease and deadline pass in %s', async (scenario) => {
+  const peer = await hostEdited(folder, ASYNC_CLASS, [...lease(100), ...DEADLINE]);
+  const seeds = scenario === 'adaptive-5' ? sized(20) : sized(2);
+  const results = runSeeds(peer, 1, seeds, scenario);
+  expect(outcomeOf(results)).toBeNull();
+  expect(evaluationsOf(results, 'Fresh Reads')).toBeGreaterThan(0);
+  // Every read looks at the clock, so none has to hear from a quorum.
+  expect(evaluationsOf(results, 'Read Quorum')).toBe(0);
+});
 
 test('a lease that outlasts the promise not to vote fails', async () => {
   const peer = await hostEdited(folder, ASYNC_CLASS, lease(2_000));

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { ASYNC_CLASS, evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
 
 const host = (edits, options) => hostEdited(temporaryFolder(), ASYNC_CLASS, edits, options);
@@ -62,20 +62,14 @@ function safetyViolation(peer, seeds) {
 }
 
 describe('configurations that take effect when applied', () => {
-  nightlyTest(
-    'pass if they are declared, and the report names the declaration if not',
-    async () => {
-      const declared = await host([...APPLIED, SHOWS], DECLARED);
-      const { violation, evaluated } = safetyViolation(
-        declared,
-        sized({ check: 15, nightly: 1_000 }),
-      );
-      expect([violation, evaluated > 0]).toEqual([null, true]);
-      expect(safetyViolation(await host([...APPLIED, SHOWS]), 15).violation).toMatchObject({
-        message: expect.stringContaining("design: ['applied-configurations']"),
-      });
-    },
-  );
+  ciTest('pass if they are declared, and the report names the declaration if not', async () => {
+    const declared = await host([...APPLIED, SHOWS], DECLARED);
+    const { violation, evaluated } = safetyViolation(declared, sized(15));
+    expect([violation, evaluated > 0]).toEqual([null, true]);
+    expect(safetyViolation(await host([...APPLIED, SHOWS]), 15).violation).toMatchObject({
+      message: expect.stringContaining("design: ['applied-configurations']"),
+    });
+  });
 
   ciTest('must not be used before they are committed', async () => {
     const early = [

@@ -172,7 +172,7 @@ test('with `storage`, a swallowed error is found and shrinks to one fault', asyn
     { fault: { count: 1 } },
   ]);
   expect(decisions.length).toBeLessThan(10);
-}, 120_000);
+});
 
 test.each([
   [{ diskErrors: 'yes' }, 'diskErrors'],

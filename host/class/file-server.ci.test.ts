@@ -24,8 +24,7 @@ import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/sc
 import { hostWal, MISTAKES } from '../../test/guests/files/mistakes.ts';
 import { savedRun } from '../../test/guests/saved-runs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { leading, sized } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { sized } from '../../test/tier.ts';
 import { evaluationsOf, hostEdited, outcomeOf, runSeeds } from './testing.ts';
 
 /** Runs a script on three servers that n1 leads, and returns the violation with its schedule. */
@@ -64,34 +63,28 @@ function crashEverywhere(peer, schedule, server) {
 }
 
 describe('a mistake in a write-ahead log', () => {
-  test.each(
-    leading(
-      [
-        ['inPlace', 'wal-in-place', 'forgot-term', 'kill', 'rewrite', 'interrupted'],
-        [
-          'directoryNotSynced',
-          'wal-directory-not-synced',
-          'forgot-term',
-          'power loss',
-          'rewrite',
-          'lost',
-        ],
-        ['notAwaited', 'wal-not-awaited', 'forgot-entries', 'kill', 'append', 'interrupted'],
-        ['voteNotSynced', 'wal-vote-not-synced', 'forgot-term', 'power loss', 'saveVote', 'lost'],
-        ['renamedUnsynced', 'wal-renamed-unsynced', 'forgot-term', 'power loss', 'rewrite', 'lost'],
-        [
-          'entriesNotSynced',
-          'wal-entries-not-synced',
-          'lost-committed',
-          'power loss',
-          'saveEntries',
-          'lost',
-        ],
-      ],
-      3,
-      3,
-    ),
-  )('%s fails in the run %s', async (name, run, code, needs, culprit, fate) => {
+  test.each([
+    ['inPlace', 'wal-in-place', 'forgot-term', 'kill', 'rewrite', 'interrupted'],
+    [
+      'directoryNotSynced',
+      'wal-directory-not-synced',
+      'forgot-term',
+      'power loss',
+      'rewrite',
+      'lost',
+    ],
+    ['notAwaited', 'wal-not-awaited', 'forgot-entries', 'kill', 'append', 'interrupted'],
+    ['voteNotSynced', 'wal-vote-not-synced', 'forgot-term', 'power loss', 'saveVote', 'lost'],
+    ['renamedUnsynced', 'wal-renamed-unsynced', 'forgot-term', 'power loss', 'rewrite', 'lost'],
+    [
+      'entriesNotSynced',
+      'wal-entries-not-synced',
+      'lost-committed',
+      'power loss',
+      'saveEntries',
+      'lost',
+    ],
+  ])('%s fails in the run %s', async (name, run, code, needs, culprit, fate) => {
     const { peer, schedule } = savedRun(await hostWal([MISTAKES[name]]), run);
     const recording = new Recording(peer, schedule);
     expect(recording.violation).toMatchObject({ property: 'Recovery Truth', code });
@@ -102,7 +95,7 @@ describe('a mistake in a write-ahead log', () => {
     expect(rows.flatMap(({ stack }) => stack.map((each) => each.function))).toContain(culprit);
   });
 
-  nightlyTest.each(['tornTailKept', 'notSyncedAtLoad', 'inPlaceOnConflict', 'staleTail'])(
+  test.each(['tornTailKept', 'notSyncedAtLoad', 'inPlaceOnConflict', 'staleTail'])(
     '%s is found within 200 seeds',
     async (name) => {
       const peer = await hostWal([MISTAKES[name]]);
@@ -110,7 +103,6 @@ describe('a mistake in a write-ahead log', () => {
       const outcome = name === 'tornTailKept' ? /^Peer Contract: threw/ : /^Recovery Truth: /;
       expect(outcomeOf(runSeeds(peer, 1, 200))).toMatch(outcome);
     },
-    200_000,
   );
 
   test('entries that are kept behind a snapshot of another term are seen at the restart', async () => {
@@ -229,7 +221,7 @@ describe('a storage that keeps everything in one file', () => {
     expect(codesOf(peer)).toEqual({ kill: ['forgot-term'], power: [] });
   });
 
-  nightlyTest('crash points include power losses, which a correct storage survives', async () => {
+  test('crash points include power losses, which a correct storage survives', async () => {
     expect(codesOf(await host([]))).toEqual({ kill: [], power: [] });
     const { kill, power } = codesOf(await host([[', { flush: true }', '']]));
     expect([kill, power]).toEqual([[], expect.arrayContaining(['threw'])]);
@@ -252,24 +244,22 @@ describe('a storage that keeps everything in one file', () => {
     expect(gaps.faults).toEqual(['crash', 'write-lost']);
   });
 
-  nightlyTest.each(['AppendLog', 'Renamed', 'Segments'])(
+  test.each(['AppendLog', 'Renamed', 'Segments'])(
     '%s passes under a Raft that saves in batches',
     async (name) => {
       const options = { files: 'power', options: { storage: { default: name } } };
       const results = runSeeds(
         await hostEdited(temporaryFolder(), FILES, [], options),
         1,
-        sized({ check: 30, nightly: 300 }),
+        sized(30),
       );
       expect(outcomeOf(results)).toBeNull();
       expect(evaluationsOf(results, 'Recovery Truth')).toBeGreaterThan(0);
     },
   );
 
-  nightlyTest('replacing the file passes without a shown log', async () => {
-    expect(
-      outcomeOf(runSeeds(await host([NO_LOG]), 1, sized({ check: 30, nightly: 300 }))),
-    ).toBeNull();
+  test('replacing the file passes without a shown log', async () => {
+    expect(outcomeOf(runSeeds(await host([NO_LOG]), 1, sized(30)))).toBeNull();
   });
 });
 

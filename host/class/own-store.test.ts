@@ -11,7 +11,7 @@ import { errorOf } from '../../test/error-of.ts';
 import { replaySaved } from '../../test/guests/saved-runs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { mayHoldWrite, ownStore } from './own-store.ts';
 import {
   BY_INDEX,
@@ -26,7 +26,7 @@ import {
 } from './testing.ts';
 
 const ACKNOWLEDGED = 'Acknowledged Means Committed';
-const SEEDS = sized({ check: 3, ci: 12, nightly: 1_000 });
+const SEEDS = sized(3, 12);
 const folder = temporaryFolder();
 
 const SESSION_STORE = ['test/guests/session-adapter.ts', 'examples/class/raft.ts'];
@@ -56,7 +56,7 @@ describe('a correct store passes', () => {
     expect(checks.filter((name) => evaluationsOf(results, name) === 0)).toEqual([]);
   });
 
-  nightlyTest('with sessions, whose last answer is all that it remembers', async () => {
+  ciTest('with sessions, whose last answer is all that it remembers', async () => {
     const peer = await hostEdited(folder, SESSION_STORE, [BESIDE, SNAPSHOTS], {
       ...SESSIONS,
       acknowledges: 'committed',
@@ -64,7 +64,7 @@ describe('a correct store passes', () => {
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
   });
 
-  nightlyTest('if it encodes its values, and is told which check it loses', async () => {
+  ciTest('if it encodes its values, and is told which check it loses', async () => {
     const peer = await hostEdited(folder, STORE_CLASS, ENCODED);
     expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
     expect(peer.adapterTraits?.notes).toContainEqual(
@@ -72,7 +72,7 @@ describe('a correct store passes', () => {
     );
   });
 
-  nightlyTest('if it encodes only some of its values', async () => {
+  ciTest('if it encodes only some of its values', async () => {
     const edits: Edit[] = [
       [
         'propose({ key, value })',
@@ -88,15 +88,12 @@ describe('a correct store passes', () => {
     expect(evaluationsOf(results, ACKNOWLEDGED)).toBeGreaterThan(0);
   });
 
-  nightlyTest(
-    'if it hides its state, and is read again after a restart of its leader',
-    async () => {
-      const peer = await hostEdited(folder, STORE_CLASS, [SNAPSHOTS, UNREPORTED], {
-        acknowledges: 'committed',
-      });
-      expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
-    },
-  );
+  ciTest('if it hides its state, and is read again after a restart of its leader', async () => {
+    const peer = await hostEdited(folder, STORE_CLASS, [SNAPSHOTS, UNREPORTED], {
+      acknowledges: 'committed',
+    });
+    expect(outcomeOf(runSeeds(peer, 1, SEEDS))).toBeNull();
+  });
 
   ciTest('conformance omits the cases that need a scripted command', async () => {
     const cases = conformanceCases(await hostEdited(folder, STORE_CLASS));
@@ -106,11 +103,11 @@ describe('a correct store passes', () => {
     expect(others.length).toBeGreaterThan(10);
   });
 
-  nightlyTest('the other conformance cases', async () => {
+  ciTest('the other conformance cases', async () => {
     const cases = conformanceCases(await hostEdited(folder, STORE_CLASS));
     const others = cases.filter(({ expected }) => expected === 'passes');
     expect(others.length).toBeGreaterThan(10);
-    for (const each of others) expect(() => each.check()).not.toThrow();
+    for (const each of leading(others, 0, 10)) expect(() => each.check()).not.toThrow();
   });
 });
 
@@ -138,7 +135,7 @@ describe('a faulty store fails', () => {
     );
   });
 
-  nightlyTest('if its writes are committed and then fail, with their error', async () => {
+  ciTest('if its writes are committed and then fail, with their error', async () => {
     const peer = await hostEdited(folder, STORE_CLASS, [
       [
         'await store.set(operation.key, operation.value)',

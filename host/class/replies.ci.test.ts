@@ -27,7 +27,7 @@ const folder = temporaryFolder();
 describe('a class that declares `acknowledges`', () => {
   test('passes if it is correct, with both checks evaluated', async () => {
     const peer = await hostEdited(folder, ASYNC_CLASS, [], DECLARED);
-    const results = runSeeds(peer, 1, sized({ check: 10, nightly: 2_000 }));
+    const results = runSeeds(peer, 1, sized(10));
     expect(outcomeOf(results)).toBeNull();
     expect(evaluationsOf(results, ACKNOWLEDGED)).toBeGreaterThan(20);
     const returns = results.map(({ checks }) =>

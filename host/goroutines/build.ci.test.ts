@@ -1,3 +1,4 @@
+// @isolated: it mocks modules.
 /** What a build gives the compiler in each round of porting. Go lists the packages, and the compiler's answers are scripted. */
 import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';

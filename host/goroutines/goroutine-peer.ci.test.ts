@@ -1,4 +1,3 @@
-// @isolated: it waits for Go.
 import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
@@ -15,7 +14,6 @@ import { ownStore } from '../class/own-store.ts';
 import { goroutinePeer, type GoroutineOptions } from './goroutine-peer.ts';
 
 /** The first build compiles Go's library. */
-const BUILD_MS = 900_000;
 const LIBRARY = resolve('host/goroutines/testing/library');
 const GATE = 'internal/gate/v1/gate.go';
 
@@ -58,7 +56,7 @@ test.each([
 describeWithGo('a library that is built on goroutines', () => {
   let peer: Peer;
 
-  beforeAll(() => void (peer = goroutinePeer(OPTIONS) as Peer), BUILD_MS);
+  beforeAll(() => void (peer = goroutinePeer(OPTIONS) as Peer));
 
   function failureOf(bug: string): Recording {
     const faulty = { ...peer, options: { ...peer.options, bug: { default: bug } } };
@@ -119,19 +117,15 @@ describeWithGo('a library that is built on goroutines', () => {
     );
   });
 
-  test(
-    'it is also found in GOPATH, where a compile error names the original file',
-    () => {
-      const GOPATH = temporaryFolder();
-      const copy = join(GOPATH, 'src', OPTIONS.library);
-      const options = { ...OPTIONS, directory: GOPATH, env: { GOPATH } };
-      expect(() => goroutinePeer(options)).toThrow(/example.com\/primary is not in GOPATH/);
-      mkdirSync(copy, { recursive: true });
-      cpSync(LIBRARY, copy, { recursive: true });
-      rmSync(join(copy, 'go.mod'));
-      appendFileSync(join(copy, GATE), 'var _ = missing\n');
-      expect(() => goroutinePeer(options)).toThrow(`${join(copy, GATE)}:14:9: undefined: missing`);
-    },
-    BUILD_MS,
-  );
+  test('it is also found in GOPATH, where a compile error names the original file', () => {
+    const GOPATH = temporaryFolder();
+    const copy = join(GOPATH, 'src', OPTIONS.library);
+    const options = { ...OPTIONS, directory: GOPATH, env: { GOPATH } };
+    expect(() => goroutinePeer(options)).toThrow(/example.com\/primary is not in GOPATH/);
+    mkdirSync(copy, { recursive: true });
+    cpSync(LIBRARY, copy, { recursive: true });
+    rmSync(join(copy, 'go.mod'));
+    appendFileSync(join(copy, GATE), 'var _ = missing\n');
+    expect(() => goroutinePeer(options)).toThrow(`${join(copy, GATE)}:14:9: undefined: missing`);
+  });
 });

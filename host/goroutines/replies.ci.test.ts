@@ -1,4 +1,3 @@
-// @isolated: it waits for Go.
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
@@ -12,10 +11,8 @@ import { conflictOf } from '../../record/cause/conflict.ts';
 import { Recording } from '../../record/recording.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { goroutinePeer, type GoroutineOptions } from './goroutine-peer.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 
 /** The first build compiles Go's library. */
-const BUILD_MS = 900_000;
 const LIBRARY = resolve('host/goroutines/testing/library');
 
 const OPTIONS: GoroutineOptions = {
@@ -54,14 +51,14 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
   beforeAll(() => {
     silent = goroutinePeer(OPTIONS);
     peer = goroutinePeer({ ...OPTIONS, acknowledges: 'committed' });
-  }, BUILD_MS);
+  });
 
   function failureOf(bug: string): Recording {
     const faulty = withBug(peer, bug);
     return new Recording(faulty, fuzz(faulty, RUNS).failures[0]!.schedule);
   }
 
-  nightlyTest('correct replies pass through crashes and failed writes', () => {
+  test('correct replies pass through crashes and failed writes', () => {
     // Nobody takes over if the leader fails permanently.
     const checks = { without: [...without, 'Liveness After Heal'] };
     for (const options of [RUNS, { ...RUNS, runs: 30, scenario: 'adaptive-5' }]) {
@@ -107,7 +104,7 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
     });
   });
 
-  nightlyTest.each(['lost', 'early', 'forgotten'])('without the declaration, %s passes', (bug) => {
+  test.each(['lost', 'early', 'forgotten'])('without the declaration, %s passes', (bug) => {
     const { schedule } = failureOf(bug);
     expect(runSchedule(withBug(silent, bug), schedule).violation).toBeNull();
   });

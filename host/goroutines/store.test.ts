@@ -110,7 +110,7 @@ ciTest(
         store = then === 'continue' ? next : Store.load(disk.load());
       }
     });
-    await fc.assert(property, { seed: 1, numRuns: sized({ check: 100, nightly: 10_000 }) });
+    await fc.assert(property, { seed: 1, numRuns: sized(100) });
   },
 );
 

@@ -7,14 +7,14 @@ import { withClients } from '../../scenarios/subject.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { errorOf } from '../../test/error-of.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { startLine } from './input.ts';
 import type { LineOptions } from './line-peer.ts';
 import { CONFIG, EMPTY, thrownBy } from './testing/one-server.ts';
 import { answering, overLines } from './testing/over-lines.ts';
 
 describe('the built-in Raft has the same run behind the lines', () => {
-  const MAX_EVENTS = sized({ check: 2_000, nightly: 1_000_000 });
+  const MAX_EVENTS = sized(2_000);
 
   function expectSameRuns(
     name: string,
@@ -40,9 +40,9 @@ describe('the built-in Raft has the same run behind the lines', () => {
 
   test('in a walk', () => expectSameRuns('modern', modernRaft, 1));
 
-  nightlyTest('with reads, transfers, membership changes and snapshots', () => {
+  ciTest('with reads, transfers, membership changes and snapshots', () => {
     const types = new Set<string>();
-    expectSameRuns('modern', modernRaft, sized({ check: 30, nightly: 1_000 }), (line) => {
+    expectSameRuns('modern', modernRaft, sized(30), (line) => {
       for (const [, type] of line.matchAll(/"(?:type|kind)":"(\w+)"/g)) types.add(type!);
     });
     const wanted = ['readReady', 'transfer', 'reconfigure', 'config', 'applySnapshot'];

@@ -34,7 +34,7 @@ ciTest('matches a JSON round trip for any value', async () => {
       expect(found).toEqual(outcome(() => roundTrip(value)));
       expect(JSON.stringify(found)).toBe(JSON.stringify(outcome(() => roundTrip(value))));
     }),
-    { numRuns: sized({ check: 150, nightly: 2_000 }) },
+    { numRuns: sized(150) },
   );
 });
 

@@ -7,7 +7,7 @@ import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { hostScript } from '../class/testing.ts';
 import { hostRaft } from '../host-raft.ts';
@@ -65,7 +65,7 @@ function program(draw: Sequence, later: 'setImmediate' | 'setTimeout'): string {
 }
 
 ciTest('callbacks run in the same order as in Node', async () => {
-  const programs = Array.from({ length: sized({ check: 30, nightly: 2_000 }) }, (_, low) =>
+  const programs = Array.from({ length: sized(30) }, (_, low) =>
     program(
       new Sequence({ high: 0, low }, 'program'),
       low % 2 === 0 ? 'setTimeout' : 'setImmediate',
@@ -102,7 +102,7 @@ describe.each([
     expect(outcome(peer)).toEqual([1]);
   });
 
-  nightlyTest('any number of calls and timers can be open', async () => {
+  ciTest('any number of calls and timers can be open', async () => {
     const peer = await host(`for (let i = 0; i < 600; i++) setTimeout(() => term++, 1500 - i);
       for (let i = 0; i < 600; i++) io.call(io.id, {}, 1).catch(() => {});`);
     expect(outcome(peer)).toEqual([600]);
@@ -160,6 +160,6 @@ test('Buffer is there without a package', async () => {
   expect(outcome(await hostScript(folder, "term = Buffer.from('abc').length;"))).toEqual([3]);
 });
 
-nightlyTest('a peer can be created without awaiting', () => {
+ciTest('a peer can be created without awaiting', () => {
   expect(hostRaft.sync({ entry: 'test/guests/sync-adapter.ts' }).storage).toBe('log');
 });

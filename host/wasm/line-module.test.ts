@@ -30,7 +30,7 @@ describe("the template's Raft", () => {
 
   ciTest('commits without a violation', () => {
     const peer = load(module);
-    const seeds = sized({ check: 10, nightly: 3_000 });
+    const seeds = sized(10);
     let committed = 0;
     for (let low = 1; low <= seeds; low++) {
       const result = runSchedule(peer, drawn('portfolio', low));
@@ -104,7 +104,7 @@ const BARE_CLANG = ['clang', '--target=wasm32', '-nostdlib', '-Wl,--no-entry', '
     compile([...BARE_CLANG, '-O1', `-I${directory}`, '-Iexamples/wasm'], source, module);
     const runs = (design: Peer['design']): RunResult[] => {
       const peer = load(module, { design });
-      const seeds = Array.from({ length: sized({ check: 12, nightly: 1_000 }) }, (_, i) => i + 1);
+      const seeds = Array.from({ length: sized(12) }, (_, i) => i + 1);
       return seeds.map((low) => runSchedule(peer, drawn('portfolio', low)));
     };
     const blocking = runs(['blocking-writes']);

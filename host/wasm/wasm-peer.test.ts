@@ -13,9 +13,9 @@ import { toDecisions } from '../../sim/to-decisions.ts';
 import { sized } from '../../test/tier.ts';
 import { KIND_NAMES } from './abi.ts';
 import { wasmPeer } from './wasm-peer.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 6, nightly: 10_000 });
+const SEEDS = sized(6);
 
 async function load(name: string): Promise<Peer> {
   return wasmPeer({ module: new URL(`../../examples/wasm/${name}.wasm`, import.meta.url) });
@@ -49,7 +49,7 @@ describe('a Raft in C', () => {
     expect(runSchedule(peer, toDecisions(peer, schedule).schedule).hash).toBe(hash);
   });
 
-  nightlyTest('can be rewound while other runs are active', async () => {
+  ciTest('can be rewound while other runs are active', async () => {
     const peer = await load('raft');
     const schedules = Array.from({ length: 4 }, (_, i) => drawn('timed', 10 + i));
     const expected = schedules.map((schedule) => runSchedule(peer, schedule).hash);

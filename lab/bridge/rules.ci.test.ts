@@ -1,12 +1,9 @@
-// @isolated: it loads peers through the command line.
 /** The lab's checks under their own names, and the files in which 0.15.0 has called them Effect Consistency. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
-import { runProgramAlone } from '../../test/program.ts';
+import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-
-jest.setTimeout(120_000);
+import { runProgramAlone } from '../../test/program.ts';
 
 const PEER = resolve('lab/bridge/testing/zero-index.ts');
 const STORED = JSON.parse(readFileSync('lab/bridge/testing/zero-index.json', 'utf8'));

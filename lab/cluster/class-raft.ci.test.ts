@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 
 test('an unhandled rejection in a lab-style server is a violation', () => {
   const url = (path: string): string =>
-    JSON.stringify(pathToFileURL(join(__dirname, '..', path)).href);
+    JSON.stringify(pathToFileURL(join(import.meta.dirname, '..', path)).href);
   const script = `
     import { runLabClass } from ${url('run.ts')};
     import { labTestNamed } from ${url('suite/index.ts')};

@@ -9,7 +9,7 @@ import { LAB_TESTS, labTestNamed } from '../suite/index.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 
-const MANY = sized({ check: 6, nightly: 20 });
+const MANY = sized(6);
 const SEEDS = leading(['1', '2', '3'], 1, 1);
 
 function run(labTest: LabTest, seed: string, make: MakeRaft = makeFigure2Raft): Promise<LabRun> {

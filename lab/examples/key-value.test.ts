@@ -7,7 +7,7 @@ import { KEY_VALUE_TESTS, labTestNamed } from '../suite/index.ts';
 import makeComplete from './complete/key-value.ts';
 import { make } from './complete/raft.ts';
 import * as bugs from './testing/key-value-bugs.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const PLANTED: Readonly<Record<string, LabKeyValue>> = { ...bugs };
 
@@ -30,7 +30,7 @@ async function failureOf(keyValue: LabKeyValue, name: string, low: number): Prom
 /** Only a few: the example persists its whole log for each command, so all would take minutes. */
 const TESTS = leading(names, 3, 3);
 
-nightlyTest.each(TESTS)('the complete service passes %s', async (name) => {
+ciTest.each(TESTS)('the complete service passes %s', async (name) => {
   const options = { make: makeComplete, seed: { high: 0, low: 1 } };
   const { report } = await runLabClass(labTestNamed(name)!, options);
   expect(report).toMatchObject({ failure: null, warnings: [] });
@@ -58,9 +58,9 @@ test('each bug is listed', () => {
   expect(FOUND.map(([name]) => name).toSorted()).toEqual(Object.keys(PLANTED).toSorted());
 });
 
-nightlyTest.each(FOUND)('%s fails %s: %s', async (bug, name, found) => {
+ciTest.each(FOUND)('%s fails %s: %s', async (bug, name, found) => {
   const failures: (string | null)[] = [];
-  for (let low = 1; low <= sized({ check: 3, nightly: 20 }); low++) {
+  for (let low = 1; low <= sized(3); low++) {
     failures.push(await failureOf(PLANTED[bug]!, name, low));
     if (failures.at(-1)?.includes(found)) return;
   }

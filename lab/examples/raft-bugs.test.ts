@@ -116,7 +116,7 @@ async function failureOf(planted: MakeRaft, name: string, low: number): Promise<
   return `${[failure, ...warnings].join('; ')}${isStuck ? `; ${describeOpenCall(longest)}` : ''}`;
 }
 
-test.each(leading(FOUND, 4, 8))('%s fails %s with seed %d', async (bug, name, low, words) => {
+test.each(leading(FOUND, 4))('%s fails %s with seed %d', async (bug, name, low, words) => {
   expect(await failureOf(PLANTED[bug]!, name, low)).toMatch(words);
 });
 
@@ -124,7 +124,7 @@ test('every bug is in the table', () => {
   expect(new Set(FOUND.map(([bug]) => bug))).toEqual(new Set(Object.keys(PLANTED)));
 });
 
-const SEEDS = sized({ check: 1, nightly: 10 });
+const SEEDS = sized(1);
 
 const TESTS = leading(LAB_TESTS, 3, 12);
 

@@ -20,9 +20,6 @@ import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { buildGo } from './build.ts';
 import { describeWithGo, useEmptyCache } from './testing/go.ts';
 import { writeSolution } from './testing/solution.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
-
-const BUILD_MS = 600_000;
 
 useEmptyCache();
 
@@ -36,33 +33,27 @@ function solutionWith(files: Record<string, string>): string {
 }
 
 describeWithGo('building a solution', () => {
-  nightlyTest(
-    'ignored, embedded, vendored and per-system files build, and a damaged module is rebuilt',
-    () => {
-      const directory = solutionWith({
-        '../go.mod': 'module 6.5840\n\ngo 1.22\n\nrequire example.com/words v1.0.0\n',
-        '../vendor/modules.txt': '# example.com/words v1.0.0\n## explicit\nexample.com/words\n',
-        '../vendor/example.com/words/words.go':
-          'package words\n\nconst Hello = "from the vendor"\n',
-        'generate.go': '//go:build ignore\n\npackage main\n\nfunc main() {}\n',
-        'motto.txt': 'an embedded motto',
-        'motto.go':
-          'package raft\n\nimport _ "embed"\nimport "example.com/words"\n\n//go:embed motto.txt\nvar motto string\n\nfunc init() { println(motto, words.Hello, system) }\n',
-        'system_windows.go': 'package raft\n\nconst system = "not this one"\n',
-        'system_unix.go': '//go:build unix\n\npackage raft\n\nconst system = "this system"\n',
-      });
-      const { module, code } = buildGo(directory);
-      const content = readFileSync(module, 'latin1');
-      for (const text of ['an embedded motto', 'from the vendor', 'this system'])
-        expect(content.includes(text)).toBe(true);
-      expect(() => buildGo(directory, join(directory, 'generate.go'))).toThrow(
-        'would not be tested',
-      );
-      truncateSync(module, 100);
-      expect(buildGo(directory).code).toBe(code);
-      expect(readFileSync(module).length).toBe(content.length);
-    },
-  );
+  test('ignored, embedded, vendored and per-system files build, and a damaged module is rebuilt', () => {
+    const directory = solutionWith({
+      '../go.mod': 'module 6.5840\n\ngo 1.22\n\nrequire example.com/words v1.0.0\n',
+      '../vendor/modules.txt': '# example.com/words v1.0.0\n## explicit\nexample.com/words\n',
+      '../vendor/example.com/words/words.go': 'package words\n\nconst Hello = "from the vendor"\n',
+      'generate.go': '//go:build ignore\n\npackage main\n\nfunc main() {}\n',
+      'motto.txt': 'an embedded motto',
+      'motto.go':
+        'package raft\n\nimport _ "embed"\nimport "example.com/words"\n\n//go:embed motto.txt\nvar motto string\n\nfunc init() { println(motto, words.Hello, system) }\n',
+      'system_windows.go': 'package raft\n\nconst system = "not this one"\n',
+      'system_unix.go': '//go:build unix\n\npackage raft\n\nconst system = "this system"\n',
+    });
+    const { module, code } = buildGo(directory);
+    const content = readFileSync(module, 'latin1');
+    for (const text of ['an embedded motto', 'from the vendor', 'this system'])
+      expect(content.includes(text)).toBe(true);
+    expect(() => buildGo(directory, join(directory, 'generate.go'))).toThrow('would not be tested');
+    truncateSync(module, 100);
+    expect(buildGo(directory).code).toBe(code);
+    expect(readFileSync(module).length).toBe(content.length);
+  });
 
   test('tags of GOFLAGS apply, and a file that is left out is named', () => {
     const directory = solutionWith({
@@ -114,28 +105,24 @@ describeWithGo('building a solution', () => {
     expect(() => buildGo(directory)).toThrow('go.mod requires Go 1.99, but the selected go is 1.');
   });
 
-  test(
-    'a process that is killed during a build leaves no compiler and no directory',
-    async () => {
-      const directory = solutionWith({
-        'new.go': `package raft\n\nconst unique = ${Date.now()}\n`,
-      });
-      const script = `import('./lab/go/build.ts').then((m) => m.buildGo(${JSON.stringify(directory)}))`;
-      const child = spawn(process.execPath, ['--import', 'tsx', '-e', script], {
-        env: process.env,
-      });
-      const builds = () =>
-        existsSync(cacheDirectory())
-          ? readdirSync(cacheDirectory()).filter((name) => name.startsWith('build-'))
-          : [];
-      const hasStarted = (name) =>
-        readdirSync(join(cacheDirectory(), name)).some((each) => each.startsWith('go-build'));
-      while (!builds().some(hasStarted)) await setTimeout(10);
-      child.kill('SIGTERM');
-      expect(await once(child, 'exit')).toEqual([null, 'SIGTERM']);
-      for (let i = 0; i < 1_000 && builds().length > 0; i++) await setTimeout(20);
-      expect(builds()).toEqual([]);
-    },
-    BUILD_MS,
-  );
+  test('a process that is killed during a build leaves no compiler and no directory', async () => {
+    const directory = solutionWith({
+      'new.go': `package raft\n\nconst unique = ${Date.now()}\n`,
+    });
+    const script = `import('./lab/go/build.ts').then((m) => m.buildGo(${JSON.stringify(directory)}))`;
+    const child = spawn(process.execPath, ['--import', 'tsx', '-e', script], {
+      env: process.env,
+    });
+    const builds = () =>
+      existsSync(cacheDirectory())
+        ? readdirSync(cacheDirectory()).filter((name) => name.startsWith('build-'))
+        : [];
+    const hasStarted = (name) =>
+      readdirSync(join(cacheDirectory(), name)).some((each) => each.startsWith('go-build'));
+    while (!builds().some(hasStarted)) await setTimeout(10);
+    child.kill('SIGTERM');
+    expect(await once(child, 'exit')).toEqual([null, 'SIGTERM']);
+    for (let i = 0; i < 1_000 && builds().length > 0; i++) await setTimeout(20);
+    expect(builds()).toEqual([]);
+  });
 });

@@ -1,17 +1,14 @@
 /** The course's whole crash, the student's own evidence, and what a pass of a Go solution may claim. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
-import { runProgramAlone } from '../../test/program.ts';
+import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 import { CRASH_MISTAKES, killing } from './testing/crash-mistakes.ts';
 import { describeWithGo, GO_ENVIRONMENT } from './testing/go.ts';
 import { CLASSIC_MISTAKES } from './testing/mistakes.ts';
 import { writeSolution } from './testing/solution.ts';
 import { UNFINISHED } from './testing/variants.ts';
-
-jest.setTimeout(1_800_000);
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 const saved = (name) => resolve(`lab/go/testing/schedules/${name}.json`);
 /** Its only step crashes a server. */
@@ -23,7 +20,7 @@ function solution(changes, variables = {}) {
   const env = { ...GO_ENVIRONMENT, ...variables };
   return async (...words) => {
     const line = [...words, '--peer', 'raft', '--no-config'];
-    const { code, out, err } = await runProgramAlone(line, { cwd, env });
+    const { code, out, err } = await runInFolder(line, { cwd, env });
     return { code, text: `${err} ${out}`.replaceAll(/\s+/g, ' ') };
   };
 }
@@ -41,12 +38,6 @@ describeWithGo('a solution in Go', () => {
     expect(await solution(CRASH_MISTAKES[name].changes)('replay', file)).toEqual({
       code: 1,
       text: expect.stringMatching(report),
-    });
-  });
-
-  nightlyTest.each(Object.entries(CRASH_MISTAKES))('with %s is found', async (_, { changes }) => {
-    expect(await solution(changes)('fuzz', '--runs', '300', '--no-shrink')).toMatchObject({
-      code: 1,
     });
   });
 

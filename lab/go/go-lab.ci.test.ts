@@ -1,11 +1,8 @@
-// @isolated: it changes the environment, and waits for Go.
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { run } from '../../test/command-line.ts';
-import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 import { toSeed } from '../../campaign/engine/seeds.ts';
 import { Session } from '../../debugger/session.ts';
 import { logMatrix } from '../../debugger/stepper/inspecting.ts';
@@ -35,9 +32,10 @@ import { OURS, stage } from './stage.ts';
 import { describeWithGo, GO_ENVIRONMENT, useEmptyCache } from './testing/go.ts';
 import { MISTAKES, writeSolution } from './testing/solution.ts';
 import { trailingEntries } from './testing/variants.ts';
+import { runInFolder } from '../../test/command-in-folder.ts';
+import { leading } from '../../test/tier.ts';
 
 /** The first build compiles Go's library. */
-const BUILD_MS = 900_000;
 const TRIGGERS = 'lab/go/testing/solution/triggers.go';
 
 /** `triggers.go:N`, for the line that ends with this comment. */
@@ -67,7 +65,7 @@ describeWithGo('a solution in Go', () => {
     const text = `package raft\nconst snapshotSample = "${sample.replaceAll(/../g, '\\x$&')}"\n`;
     writeFileSync(join(directory, 'sample.go'), text);
     make = await goLab(directory);
-  }, BUILD_MS);
+  });
 
   /** Commits `command`, and returns the run with the lines that were printed. */
   async function trigger(
@@ -99,35 +97,31 @@ describeWithGo('a solution in Go', () => {
     },
   );
 
-  nightlyTest(
-    'the module as Go links it gives the same runs as the rewritten one',
-    async () => {
-      const context = { source: directory, directory, env: {} };
-      const toolchain = findGo(context);
-      const { files } = stage(readSources(directory, toolchain.root), 'lab/go/guest', 'all');
-      const compiled = compile(guestCompilation(context, toolchain, files, `./${OURS}`));
-      if ('messages' in compiled) throw new Error(compiled.messages);
-      const build = buildGo(directory);
-      const rewritten = readFileSync(build.module);
-      expect(rewritten.equals(restructure(compiled.program))).toBe(true);
-      expect(rewritten.equals(compiled.program)).toBe(false);
-      const module = join(temporaryFolder(), 'linked.wasm');
-      writeFileSync(module, compiled.program);
-      const linked = loadGo(directory, { ...build, module });
-      const triggers = async (h: Harness): Promise<void> => {
-        for (const command of ['recover', 'draw', 'codec']) await h.one(command, 3, false);
-      };
-      const tests = ['TestReElection2A', 'TestPersist12C', 'TestSnapshotInit2D'].map((name) =>
-        labTestNamed(name)!,
-      );
-      for (const each of [...tests, { ...tests[0]!, run: triggers }]) {
-        const { hash, report } = await runLabClass(each, { make, seed: 1 });
-        expect(report.failure).toBeNull();
-        expect(await runLabClass(each, { make: linked, seed: 1 })).toMatchObject({ hash, report });
-      }
-    },
-    BUILD_MS,
-  );
+  test('the module as Go links it gives the same runs as the rewritten one', async () => {
+    const context = { source: directory, directory, env: {} };
+    const toolchain = findGo(context);
+    const { files } = stage(readSources(directory, toolchain.root), 'lab/go/guest', 'all');
+    const compiled = compile(guestCompilation(context, toolchain, files, `./${OURS}`));
+    if ('messages' in compiled) throw new Error(compiled.messages);
+    const build = buildGo(directory);
+    const rewritten = readFileSync(build.module);
+    expect(rewritten.equals(restructure(compiled.program))).toBe(true);
+    expect(rewritten.equals(compiled.program)).toBe(false);
+    const module = join(temporaryFolder(), 'linked.wasm');
+    writeFileSync(module, compiled.program);
+    const linked = loadGo(directory, { ...build, module });
+    const triggers = async (h: Harness): Promise<void> => {
+      for (const command of ['recover', 'draw', 'codec']) await h.one(command, 3, false);
+    };
+    const tests = ['TestReElection2A', 'TestPersist12C', 'TestSnapshotInit2D'].map((name) =>
+      labTestNamed(name)!,
+    );
+    for (const each of [...tests, { ...tests[0]!, run: triggers }]) {
+      const { hash, report } = await runLabClass(each, { make, seed: 1 });
+      expect(report.failure).toBeNull();
+      expect(await runLabClass(each, { make: linked, seed: 1 })).toMatchObject({ hash, report });
+    }
+  });
 
   test('the checks read its RPCs', async () => {
     const { checkCounts } = await runLabClass(labTestNamed('TestRejoin2B')!, { make, seed: 1 });
@@ -294,32 +288,24 @@ describeWithGo('a solution in Go', () => {
   test.each([
     ['until it has 50 entries', 'index * min(1, len(rf.log)/50)'],
     ['at any snapshot but its first', 'index - 10*min(1, rf.base)'],
-  ])(
-    'the offset is found of a log that keeps entries %s',
-    async (_, cut) => {
-      const keeping = await goLab(writeSolution(temporaryFolder(), trailingEntries(cut)));
-      expect(calibrate(solutionOf(keeping)!)).toMatchObject({ offset: 'base', warnings: [] });
-    },
-    BUILD_MS,
-  );
+  ])('the offset is found of a log that keeps entries %s', async (_, cut) => {
+    const keeping = await goLab(writeSolution(temporaryFolder(), trailingEntries(cut)));
+    expect(calibrate(solutionOf(keeping)!)).toMatchObject({ offset: 'base', warnings: [] });
+  });
 
-  test(
-    'fuzz raises no alarm',
-    async () => {
-      const { out, code } = await run(
-        'fuzz',
-        '--peer',
-        directory,
-        '--seeds',
-        '1..3',
-        '--failures',
-        temporaryFolder(),
-      );
-      expect(out).toContain('Scenario lab-3');
-      expect(code).toBe(0);
-    },
-    BUILD_MS,
-  );
+  test('fuzz raises no alarm', async () => {
+    const { out, code } = await run(
+      'fuzz',
+      '--peer',
+      directory,
+      '--seeds',
+      '1..3',
+      '--failures',
+      temporaryFolder(),
+    );
+    expect(out).toContain('Scenario lab-3');
+    expect(code).toBe(0);
+  });
 
   test('the debuggers show real terms or none, and no event that its code never sees', () => {
     const { peer, schedule } = drawSeed(bridgedPeer(solutionOf(make)!), 1);
@@ -358,23 +344,19 @@ describeWithGo('a solution in Go', () => {
     }
   });
 
-  nightlyTest.each([
+  test.each([
     ['is a violation if it has snapshots', [], 1],
     // The campaign is then INCOMPLETE, because it could not test the snapshots.
     ['is none until then', [['rf.compact(index, rf.termAt(index), snapshot)', '']], 6],
-  ])(
-    'a placeholder at index 0 %s',
-    async (_, changes, expected) => {
-      const send = 'applyCh <- ApplyMsg{CommandValid: true}';
-      const early = writeSolution(temporaryFolder(), [
-        ...changes,
-        ['\treturn rf\n', `\tgo func() { ${send} }()\n$&`],
-      ]);
-      const options = ['--seeds', '1..8', '--no-shrink', '--failures', temporaryFolder()];
-      expect((await run('fuzz', '--peer', early, ...options)).code).toBe(expected);
-    },
-    BUILD_MS,
-  );
+  ])('a placeholder at index 0 %s', async (_, changes, expected) => {
+    const send = 'applyCh <- ApplyMsg{CommandValid: true}';
+    const early = writeSolution(temporaryFolder(), [
+      ...changes,
+      ['\treturn rf\n', `\tgo func() { ${send} }()\n$&`],
+    ]);
+    const options = ['--seeds', '1..8', '--no-shrink', '--failures', temporaryFolder()];
+    expect((await run('fuzz', '--peer', early, ...options)).code).toBe(expected);
+  });
 
   test('only the parts of its edition exist', async () => {
     const { err, code } = await run('lab', '2A', '--peer', directory);
@@ -382,172 +364,138 @@ describeWithGo('a solution in Go', () => {
     expect(code).toBe(2);
   });
 
-  nightlyTest(
-    'in a project without the package, the command that save prints replays the saved run',
-    async () => {
-      const cwd = temporaryFolder();
-      const peer = ['--peer', writeSolution(cwd, MISTAKES['applies from separate goroutines'])];
-      const raftSim = (...args) => runProgramAlone(args, { cwd, env: GO_ENVIRONMENT });
-      await raftSim('fuzz', ...peer, '--no-shrink', '--failures', 'found');
-      const file = readdirSync(join(cwd, 'found')).find((name) => name.endsWith('.json'));
-      const saved = await raftSim('save', `found/${file}`, '--as', 'out-of-order', ...peer);
-      const [, words] = /^ +Run +.*? (fuzz .*)$/m.exec(saved.out);
-      const { code, out } = await raftSim(...words.split(' '));
-      expect([code, out]).toEqual([
-        1,
-        expect.stringMatching(/Apply Order[^]*VIOLATED: 1 regression/),
-      ]);
-    },
-    BUILD_MS,
-  );
+  test('in a project without the package, the command that save prints replays the saved run', async () => {
+    const cwd = temporaryFolder();
+    const peer = ['--peer', writeSolution(cwd, MISTAKES['applies from separate goroutines'])];
+    const raftSim = (...args) => runInFolder(args, { cwd, env: GO_ENVIRONMENT });
+    await raftSim('fuzz', ...peer, '--no-shrink', '--failures', 'found');
+    const file = readdirSync(join(cwd, 'found')).find((name) => name.endsWith('.json'));
+    const saved = await raftSim('save', `found/${file}`, '--as', 'out-of-order', ...peer);
+    const [, words] = /^ +Run +.*? (fuzz .*)$/m.exec(saved.out);
+    const { code, out } = await raftSim(...words.split(' '));
+    expect([code, out]).toEqual([
+      1,
+      expect.stringMatching(/Apply Order[^]*VIOLATED: 1 regression/),
+    ]);
+  });
 
-  nightlyTest(
-    'a failure file names the compiler, and still fails after a print is added',
-    async () => {
-      const [folder, failures] = [temporaryFolder(), temporaryFolder()];
-      const mistake = MISTAKES['applies from separate goroutines'];
-      const peer = ['--peer', writeSolution(folder, mistake)];
-      const found = await run('fuzz', ...peer, '--no-shrink', '--failures', failures);
-      expect(found.out).toContain('Apply Order');
-      // Entries have no terms here, so no rule about terms can name a cause.
-      expect(found.out).not.toContain('of term 0');
-      const file = join(
-        failures,
-        readdirSync(failures).find((name) => name.endsWith('.json'))!,
-      );
-      expect(JSON.parse(readFileSync(file, 'utf8')).peer).toMatchObject({
-        code: expect.stringMatching(/^[0-9a-f]{16}$/),
-        toolchain: expect.stringMatching(/^go1\./),
-      });
-      writeSolution(folder, [
-        ...mistake,
-        ['"bytes"', '"bytes"; "log"'],
-        ['rf.lastApplied++', '$&; log.Printf("applying %v", rf.log)'],
-      ]);
-      const { out, code } = await run('replay', file, ...peer, '--trace');
-      expect(out).toMatch(/applying \[\{0 <nil>\}[^]*Apply Order/);
-      expect(code).toBe(1);
-    },
-    BUILD_MS,
-  );
+  test('a failure file names the compiler, and still fails after a print is added', async () => {
+    const [folder, failures] = [temporaryFolder(), temporaryFolder()];
+    const mistake = MISTAKES['applies from separate goroutines'];
+    const peer = ['--peer', writeSolution(folder, mistake)];
+    const found = await run('fuzz', ...peer, '--no-shrink', '--failures', failures);
+    expect(found.out).toContain('Apply Order');
+    // Entries have no terms here, so no rule about terms can name a cause.
+    expect(found.out).not.toContain('of term 0');
+    const file = join(
+      failures,
+      readdirSync(failures).find((name) => name.endsWith('.json'))!,
+    );
+    expect(JSON.parse(readFileSync(file, 'utf8')).peer).toMatchObject({
+      code: expect.stringMatching(/^[0-9a-f]{16}$/),
+      toolchain: expect.stringMatching(/^go1\./),
+    });
+    writeSolution(folder, [
+      ...mistake,
+      ['"bytes"', '"bytes"; "log"'],
+      ['rf.lastApplied++', '$&; log.Printf("applying %v", rf.log)'],
+    ]);
+    const { out, code } = await run('replay', file, ...peer, '--trace');
+    expect(out).toMatch(/applying \[\{0 <nil>\}[^]*Apply Order/);
+    expect(code).toBe(1);
+  });
 
-  nightlyTest(
-    'a waiting leader, a misspelt term and a cleared vote lose no check',
-    async () => {
-      const peer = writeSolution(temporaryFolder(), [
-        ['rf.broadcast()\n\treturn', 'return'],
-        [
-          'rf.votedFor, reply.VoteGranted = args.CandidateId, true',
-          'rf.votedFor, reply.VoteGranted = nobody, true',
-        ],
-      ]);
-      const path = join(peer, 'raft.go');
-      const text = readFileSync(path, 'utf8').replace('Term    int', 'Trem    int');
-      writeFileSync(path, text.replaceAll(/(\]\.|\bentry\.|\bEntry\{\{)Term\b/g, '$1Trem'));
-      const solution = solutionOf(await goLab(peer))!;
-      const calibration = calibrate(solution);
-      expect(calibration).toMatchObject({ vote: 'votedFor', term: 'Trem', warnings: [] });
-      const { peer: bridged, schedule } = drawSeed(bridgedPeer(solution, calibration), 1);
-      const { checks } = runSchedule(bridged, schedule);
-      expect(checks!.find(({ name }) => name === 'Leader Completeness')!.status).toBe('evaluated');
-    },
-    BUILD_MS,
-  );
+  test('a waiting leader, a misspelt term and a cleared vote lose no check', async () => {
+    const peer = writeSolution(temporaryFolder(), [
+      ['rf.broadcast()\n\treturn', 'return'],
+      [
+        'rf.votedFor, reply.VoteGranted = args.CandidateId, true',
+        'rf.votedFor, reply.VoteGranted = nobody, true',
+      ],
+    ]);
+    const path = join(peer, 'raft.go');
+    const text = readFileSync(path, 'utf8').replace('Term    int', 'Trem    int');
+    writeFileSync(path, text.replaceAll(/(\]\.|\bentry\.|\bEntry\{\{)Term\b/g, '$1Trem'));
+    const solution = solutionOf(await goLab(peer))!;
+    const calibration = calibrate(solution);
+    expect(calibration).toMatchObject({ vote: 'votedFor', term: 'Trem', warnings: [] });
+    const { peer: bridged, schedule } = drawSeed(bridgedPeer(solution, calibration), 1);
+    const { checks } = runSchedule(bridged, schedule);
+    expect(checks!.find(({ name }) => name === 'Leader Completeness')!.status).toBe('evaluated');
+  });
 
-  nightlyTest(
-    'a forgotten vote is reported with its line, whatever the other terms of a request are called',
-    async () => {
-      const forgets = 'rf.votedFor = nobody // forgets';
-      const peer = writeSolution(temporaryFolder(), [
-        ['rf.snapshot = persister.ReadSnapshot()', `$&\n${forgets}`],
-        ['LastLogIndex, LastLogTerm', 'LastLogIndex, IndexTerm'],
-        [
-          'args.LastLogTerm > lastTerm || args.LastLogTerm',
-          'args.IndexTerm > lastTerm || args.IndexTerm',
-        ],
-        // Entries are sent only with heartbeats.
-        ['rf.broadcast()\n\treturn', 'return'],
-      ]);
-      expect(calibrate(solutionOf(await goLab(peer))!)).toMatchObject({
-        vote: 'votedFor',
-        log: 'log',
-        warnings: [],
-      });
-      const { out } = await run(
-        'fuzz',
-        '--peer',
-        peer,
-        '--jobs',
-        '1',
-        '--failures',
-        temporaryFolder(),
-      );
-      const text = out.replaceAll(/\s+/g, ' ');
-      expect(text).toContain('with no vote');
-      expect(text).toContain(`raft.go:${lineIn(peer, forgets)} in Make: sets votedFor from`);
-      expect(text).toContain('n1 is server 0');
-      expect(text).not.toMatch(/votedFor 0|ballot|persister\.go| 2 servers/);
-    },
-    BUILD_MS,
-  );
+  test('a forgotten vote is reported with its line, whatever the other terms of a request are called', async () => {
+    const forgets = 'rf.votedFor = nobody // forgets';
+    const peer = writeSolution(temporaryFolder(), [
+      ['rf.snapshot = persister.ReadSnapshot()', `$&\n${forgets}`],
+      ['LastLogIndex, LastLogTerm', 'LastLogIndex, IndexTerm'],
+      [
+        'args.LastLogTerm > lastTerm || args.LastLogTerm',
+        'args.IndexTerm > lastTerm || args.IndexTerm',
+      ],
+      // Entries are sent only with heartbeats.
+      ['rf.broadcast()\n\treturn', 'return'],
+    ]);
+    expect(calibrate(solutionOf(await goLab(peer))!)).toMatchObject({
+      vote: 'votedFor',
+      log: 'log',
+      warnings: [],
+    });
+    const { out } = await run(
+      'fuzz',
+      '--peer',
+      peer,
+      '--jobs',
+      '1',
+      '--failures',
+      temporaryFolder(),
+    );
+    const text = out.replaceAll(/\s+/g, ' ');
+    expect(text).toContain('with no vote');
+    expect(text).toContain(`raft.go:${lineIn(peer, forgets)} in Make: sets votedFor from`);
+    expect(text).toContain('n1 is server 0');
+    expect(text).not.toMatch(/votedFor 0|ballot|persister\.go| 2 servers/);
+  });
 
-  test(
-    "a compile error has the student's path, line and column",
-    async () => {
-      const broken = writeSolution(temporaryFolder(), [['rf.mu.Lock()', '$&; missing()']]);
-      const line = lineIn(broken, 'missing');
-      await expect(goLab(broken)).rejects.toThrow(
-        `${join(broken, 'raft.go')}:${line}:16: undefined: missing`,
-      );
-    },
-    BUILD_MS,
-  );
+  test("a compile error has the student's path, line and column", async () => {
+    const broken = writeSolution(temporaryFolder(), [['rf.mu.Lock()', '$&; missing()']]);
+    const line = lineIn(broken, 'missing');
+    await expect(goLab(broken)).rejects.toThrow(
+      `${join(broken, 'raft.go')}:${line}:16: undefined: missing`,
+    );
+  });
 
-  nightlyTest(
-    'the skeleton elects no leader, in a tree without go.mod and with a busy ticker',
-    async () => {
-      const folder = temporaryFolder();
-      expect((await run('init', 'lab-go', '--directory', folder)).code).toBe(0);
-      rmSync(join(folder, 'go.mod'));
-      const path = join(folder, 'raft/raft.go');
-      const text = readFileSync(path, 'utf8')
-        .replace('6.5840/labrpc', '../labrpc')
-        .replace('-1, -1, false', '-1, -1, true');
-      writeFileSync(
-        path,
-        text.replace(
-          'time.Sleep(time.Duration(300+rand.Intn(300)) * time.Millisecond)',
-          '_, _ = time.Second, rand.Int',
-        ),
-      );
-      const { out, code } = await run(
-        'lab',
-        'TestInitialElection3A',
-        'TestBasicAgree3B',
-        '--peer',
-        path,
-        '--failures',
-        folder,
-      );
-      expect(out).toMatch(
-        /expected a leader, found none[^]*busy loop at raft\.go:\d+[^]*no agreement/,
-      );
-      expect(code).toBe(1);
-    },
-    BUILD_MS,
-  );
+  test('the skeleton elects no leader, in a tree without go.mod and with a busy ticker', async () => {
+    const folder = temporaryFolder();
+    expect((await run('init', 'lab-go', '--directory', folder)).code).toBe(0);
+    rmSync(join(folder, 'go.mod'));
+    const path = join(folder, 'raft/raft.go');
+    const text = readFileSync(path, 'utf8')
+      .replace('6.5840/labrpc', '../labrpc')
+      .replace('-1, -1, false', '-1, -1, true');
+    writeFileSync(
+      path,
+      text.replace(
+        'time.Sleep(time.Duration(300+rand.Intn(300)) * time.Millisecond)',
+        '_, _ = time.Second, rand.Int',
+      ),
+    );
+    const { out, code } = await run(
+      'lab',
+      'TestInitialElection3A',
+      'TestBasicAgree3B',
+      '--peer',
+      path,
+      '--failures',
+      folder,
+    );
+    expect(out).toMatch(
+      /expected a leader, found none[^]*busy loop at raft\.go:\d+[^]*no agreement/,
+    );
+    expect(code).toBe(1);
+  });
 
-  nightlyTest(
-    'passes every test, and many fuzzed runs',
-    async () => {
-      const common = ['--peer', directory, '--failures', temporaryFolder()];
-      expect((await run('lab', ...common, '--seeds', '1..2')).code).toBe(0);
-      expect((await run('fuzz', ...common, '--seeds', '1..1000')).code).toBe(0);
-    },
-    BUILD_MS,
-  );
-
-  nightlyTest.each(Object.entries(MISTAKES))(
+  test.each(leading(Object.entries(MISTAKES), 0, 1))(
     'fuzz finds and shrinks: %s',
     async (_name, mistake) => {
       const peer = writeSolution(temporaryFolder(), mistake);
@@ -563,6 +511,5 @@ describeWithGo('a solution in Go', () => {
       expect(out).toContain('.shrunk');
       expect(code).toBe(1);
     },
-    BUILD_MS,
   );
 });

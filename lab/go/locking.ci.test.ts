@@ -1,16 +1,13 @@
-// @isolated: it waits for Go.
 /** A race shows in the same way, whichever functions a solution locks with. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
-import { runProgramAlone } from '../../test/program.ts';
+import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { buildTests, explainFailure, runTest } from '../native/index.ts';
 import { describeWithGo, GO_ENVIRONMENT } from './testing/go.ts';
 import { CLASSIC_MISTAKES } from './testing/mistakes.ts';
 import { writeCheckout } from './testing/solution.ts';
-
-jest.setTimeout(900_000);
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 const MISTAKE = 'index-read-after-unlock';
 
@@ -101,7 +98,7 @@ describeWithGo('a solution that locks through helpers', () => {
 
   test('fails the same schedule under fuzz, and the pause has the line of the caller', async () => {
     const words = ['replay', resolve(`lab/go/testing/schedules/${MISTAKE}.json`), '--peer', '.'];
-    const { code, out } = await runProgramAlone(words, {
+    const { code, out } = await runInFolder(words, {
       cwd: solution(true),
       env: GO_ENVIRONMENT,
     });

@@ -1,24 +1,21 @@
 /** Mistakes and legal variants of Go solutions. A mistake replays its saved failure; bench/lab-mistakes.ts searches for them. */
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
-import { runProgramAlone } from '../../test/program.ts';
+import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { describeWithGo, GO_ENVIRONMENT } from './testing/go.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 import { CLASSIC_MISTAKES, MISTAKE_TABLES } from './testing/mistakes.ts';
 import { writeSolution } from './testing/solution.ts';
 import { LEGAL_VARIANTS, trailingEntries, UNFINISHED } from './testing/variants.ts';
-
-jest.setTimeout(1_800_000);
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 const SHRINK = 'shrink --runs 20 -o shrunk.json';
 
 async function cli(command, changes, file, ...more) {
   const cwd = join(writeSolution(temporaryFolder(), changes, file), '..');
   const words = [...command.split(' '), ...more, '--peer', 'raft', '--no-config'];
-  const { code, out } = await runProgramAlone(words, { cwd, env: GO_ENVIRONMENT });
+  const { code, out } = await runInFolder(words, { cwd, env: GO_ENVIRONMENT });
   return { code, text: out.replaceAll(/\s+/g, ' ') };
 }
 
@@ -74,7 +71,7 @@ describeWithGo('a solution in Go', () => {
     expect(text).not.toContain('(*Raft).Snapshot');
   });
 
-  nightlyTest('the trace of a long log is small, and opens', async () => {
+  test('the trace of a long log is small, and opens', async () => {
     const cwd = writeSolution(temporaryFolder(), CLASSIC_MISTAKES['follower-never-trims'].changes);
     const file = JSON.parse(
       readFileSync('lab/go/testing/schedules/follower-never-trims.json', 'utf8'),
@@ -83,13 +80,13 @@ describeWithGo('a solution in Go', () => {
     const config = { ...file.config, durationUs, healAtUs: durationUs, without };
     writeFileSync(join(cwd, 'long.json'), JSON.stringify({ ...file, config }));
     const words = 'export trace long.json --peer . -o run.jsonl'.split(' ');
-    await runProgramAlone(words, { cwd, env: GO_ENVIRONMENT });
+    await runInFolder(words, { cwd, env: GO_ENVIRONMENT });
     expect(statSync(join(cwd, 'run.jsonl')).size).toBeLessThan(12_000_000);
-    const { out } = await runProgramAlone(['replay', 'run.jsonl'], { cwd, env: GO_ENVIRONMENT });
+    const { out } = await runInFolder(['replay', 'run.jsonl'], { cwd, env: GO_ENVIRONMENT });
     expect(out).toContain('reproduced: the same events');
   });
 
-  const fuzz = `fuzz --no-shrink --runs ${sized({ check: 4, nightly: 300 })}`;
+  const fuzz = `fuzz --no-shrink --runs ${sized(4)}`;
 
   test.each(Object.entries(MISTAKE_TABLES))('passes as the solution %s', async (_, { file }) => {
     expect(await cli(fuzz, [], file)).toMatchObject({ code: 0 });

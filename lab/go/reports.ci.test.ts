@@ -1,6 +1,6 @@
 /** What reports and debuggers say about a solution in Go. Each mistake replays its saved failure. */
 import { readFileSync } from 'node:fs';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { unpackRun } from '../../explorer/decode.ts';
 import { packRun } from '../../explorer/payload.ts';
 import { locateConflict } from '../../project/source/locate.ts';
@@ -10,7 +10,6 @@ import { valueAt } from '../../record/paths.ts';
 import { Recording } from '../../record/recording.ts';
 import { resolveSubject } from '../../scenarios/resolve-subject.ts';
 import { parseScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
-import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { solutionOf } from '../api/guest.ts';
 import { bridgedPeer } from '../bridge/peer.ts';
@@ -19,8 +18,7 @@ import { CRASH_MISTAKES } from './testing/crash-mistakes.ts';
 import { describeWithGo, GO_ENVIRONMENT } from './testing/go.ts';
 import { writeSolution } from './testing/solution.ts';
 import { TRACED_MISTAKES } from './testing/traced-mistakes.ts';
-
-jest.setTimeout(300_000);
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 /** Returns the recording of a mistake's failure, and the findings and steps of its report in one line each. */
 async function explained(name) {
@@ -53,7 +51,7 @@ describeWithGo('the report on a solution in Go', () => {
     const { length } = recording;
     expect(valueAt(recording.viewAt(3, length), ['log', '2', 'term'])).toBe(1);
     expect(unpackRun(packRun(recording, {})).serverAt(3, length).storedSnapshot).toBe(1);
-    const { out } = await runProgramAlone(['replay', path, '--trace'], {
+    const { out } = await runInFolder(['replay', path, '--trace'], {
       cwd,
       env: GO_ENVIRONMENT,
     });

@@ -10,7 +10,7 @@ import { KEY_VALUE_TESTS, labTestNamed } from '../suite/index.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { LAB_BUGS } from '../../scenarios/bugs/testing/lab-bugs.ts';
 
-const SEEDS = sized({ check: 1, nightly: 200 });
+const SEEDS = sized(1);
 
 /** One short test of each kind. The others together take ten times as long. */
 const QUICK = [

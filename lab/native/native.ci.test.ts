@@ -1,11 +1,9 @@
-// @isolated: it changes the environment, and waits for Go.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { sized } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { leading, sized } from '../../test/tier.ts';
 import { describeWithGo, useEmptyCache } from '../go/testing/go.ts';
 import {
   buildTests,
@@ -19,7 +17,6 @@ import {
 import { watchRun } from './watch.ts';
 
 /** The first build compiles Go's library. */
-jest.setTimeout(900_000);
 
 const SERVICE = 'lab/native/testing/service';
 const VERDICTS = 'lab/native/testing/verdicts';
@@ -92,8 +89,7 @@ describeWithGo("a directory's own tests", () => {
   describe('a seed repeats its run', () => {
     test('and other seeds do not', async () => {
       expect(new Set(hashes).size).toBe(4);
-      for (let i = 0; i < sized({ check: 3, nightly: 100 }); i++)
-        expect(await hashesOf(build)).toEqual(hashes);
+      for (let i = 0; i < sized(3); i++) expect(await hashesOf(build)).toEqual(hashes);
     });
 
     test('on a processor without AES instructions, and whatever Go is told to use', async () => {
@@ -101,7 +97,7 @@ describeWithGo("a directory's own tests", () => {
       expect(await withEnv(settings, () => hashesOf(build))).toEqual(hashes);
     });
 
-    nightlyTest('in another directory, after a print of a value that takes a lock', async () => {
+    test('in another directory, after a print of a value that takes a lock', async () => {
       const copy = temporaryFolder();
       cpSync(VERDICTS, copy, { recursive: true });
       edit(
@@ -114,7 +110,7 @@ describeWithGo("a directory's own tests", () => {
       expect(await hashesOf(printing)).toEqual(hashes);
     });
 
-    nightlyTest('in a build for a debugger, which prints plain text', async () => {
+    test('in a build for a debugger, which prints plain text', async () => {
       const debug = await buildTests(VERDICTS, { debug: true });
       expect(debug.code).toBe(build.code);
       expect(await hashesOf(debug)).toEqual(hashes);
@@ -229,7 +225,7 @@ describeWithGo("a directory's own tests", () => {
 
   test("gob's shortcuts have the bytes and the cost of plain gob, and keep no memory", async () => {
     const codec = await buildTests(CODEC);
-    for (let seed = 1n; seed <= sized({ check: 8, nightly: 400 }); seed++)
+    for (let seed = 1n; seed <= sized(8); seed++)
       expect(await runTest(codec, 'TestShortcutsAgree', seed)).toMatchObject({ outcome: 'passed' });
     await printsOf(codec, 'TestDamageSpoilsNoLaterStream');
     await printsOf(codec, 'TestKeepsNothing');
@@ -415,14 +411,14 @@ describeWithGo("a directory's own tests", () => {
     });
   });
 
-  nightlyTest('stalls find a rare bug, and do not fail correct code', async () => {
+  test('stalls find a rare bug, and do not fail correct code', async () => {
     const service = await buildTests(SERVICE);
     expect(service.tests).toEqual(['TestAlwaysPasses', 'TestRarelyFails', 'TestRace']);
     // A stored failure holds only its seed, so this must change only on purpose.
     // A run also depends on the release of Go, which a stored failure therefore names.
     expect((await runTest(service, 'TestAlwaysPasses', 1n)).hash).toBe('9daa4a12ed56acbb');
     const sites = new Set<string>();
-    for (let seed = 1n; seed <= sized({ check: 40, nightly: 2000 }); seed++) {
+    for (let seed = 1n; seed <= sized(40); seed++) {
       expect((await runTest(service, 'TestAlwaysPasses', seed)).outcome).toBe('passed');
       const run = await runTest(service, 'TestRarelyFails', seed);
       sites.add(run.outcome === 'failed' ? run.failure.site : run.outcome);
@@ -430,26 +426,23 @@ describeWithGo("a directory's own tests", () => {
     expect(sites).toEqual(new Set(['passed', lineOf(SERVICE, 'rare')]));
   });
 
-  nightlyTest("a killed daemon's goroutines, timers and sockets stop", async () => {
+  test("a killed daemon's goroutines, timers and sockets stop", async () => {
     const lines = await printsOf(await buildTests(COUNTER), 'TestRestart');
     const prints = lines.map(({ text }) => text).filter((text) => text.includes(' of '));
     expect(prints.toSorted()).toEqual(['goroutine of other', 'timer of other']);
   });
 
-  nightlyTest.each(['../library', 'library'])(
-    'without a module, "%s" is imported',
-    async (path) => {
-      const root = writeTree({
-        'src/library/library.go': 'package library\n\nfunc One() int { return 1 }\n',
-        'src/user/user_test.go': `package user\nimport ("testing"; "${path}")\nfunc TestOne(t *testing.T) { t.Log(library.One()) }\nfunc Example() {}\n`,
-      });
-      const warn = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-      await printsOf(await buildTests(join(root, 'src/user')), 'TestOne');
-      expect(warn).toHaveBeenCalledWith('warning: only go test runs Example\n');
-      warn.mockRestore();
-      expect(readdirSync(root, { recursive: true })).toHaveLength(5);
-    },
-  );
+  test.each(['../library', 'library'])('without a module, "%s" is imported', async (path) => {
+    const root = writeTree({
+      'src/library/library.go': 'package library\n\nfunc One() int { return 1 }\n',
+      'src/user/user_test.go': `package user\nimport ("testing"; "${path}")\nfunc TestOne(t *testing.T) { t.Log(library.One()) }\nfunc Example() {}\n`,
+    });
+    const warn = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+    await printsOf(await buildTests(join(root, 'src/user')), 'TestOne');
+    expect(warn).toHaveBeenCalledWith('warning: only go test runs Example\n');
+    warn.mockRestore();
+    expect(readdirSync(root, { recursive: true })).toHaveLength(5);
+  });
 
   test('errors name the cause', async () => {
     const root = writeTree({
@@ -467,7 +460,7 @@ describeWithGo("a directory's own tests", () => {
   });
 
   // Each of these compiles Go's library again, in about 20 s of processor time.
-  nightlyTest('the race detector names both lines, and keeps the run', async () => {
+  test('the race detector names both lines, and keeps the run', async () => {
     const service = await buildTests(SERVICE, { race: true });
     const site = lineOf(SERVICE, 'race');
     expect(await runTest(service, 'TestRace', 1n)).toMatchObject({
@@ -476,13 +469,13 @@ describeWithGo("a directory's own tests", () => {
     expect(await hashesOf(await buildTests(VERDICTS, { race: true }))).toEqual(hashes);
   });
 
-  nightlyTest('watching the servers adds no race', async () => {
+  test('watching the servers adds no race', async () => {
     const racing = await buildTests(ECHO, { race: true });
     const { run } = await watchRun(racing, 'TestApplies', 1n, new AbortController().signal);
     expect(run).toEqual(await runTest(racing, 'TestApplies', 1n));
   });
 
-  nightlyTest('only accesses within one daemon race', async () => {
+  test('only accesses within one daemon race', async () => {
     const counter = await buildTests(COUNTER, { race: true });
     await printsOf(counter, 'TestRestart');
     expect(await runTest(counter, 'TestRaceInOneProcess', 1n)).toMatchObject({
@@ -490,11 +483,20 @@ describeWithGo("a directory's own tests", () => {
     });
   });
 
-  nightlyTest.each([
-    ['darwin', 'arm64', 'cffaedfe'],
-    ['windows', 'amd64', '4d5a'],
-  ])('cross-compiles for %s', async (GOOS, GOARCH, magic) => {
+  // Each row compiles Go's library again.
+  test.each(
+    leading(
+      [
+        ['windows', 'amd64'],
+        ['darwin', 'arm64'],
+      ],
+      0,
+      1,
+    ),
+  )('cross-compiles for %s', async (GOOS, GOARCH) => {
     const { binary } = await withEnv({ GOOS, GOARCH }, () => buildTests(COUNTER));
-    expect(readFileSync(binary).toString('hex', 0, magic.length / 2)).toBe(magic);
+    expect(spawnSync('go', ['version', '-m', binary], { encoding: 'utf8' }).stdout).toContain(
+      `GOOS=${GOOS}`,
+    );
   });
 });

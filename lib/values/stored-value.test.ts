@@ -42,7 +42,7 @@ test('all data comes back from a file as it was', async () => {
       expect(exactKey(loadValue(stored))).toBe(exactKey(value));
       expect(storeValue(loadValue(stored))).toEqual(stored);
     }),
-    { seed: 1, numRuns: sized({ check: 300, nightly: 30_000 }) },
+    { seed: 1, numRuns: sized(300) },
   );
 });
 

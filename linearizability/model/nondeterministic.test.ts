@@ -70,7 +70,7 @@ test('the search and the shrinker agree with a brute-force search', async () => 
   });
   await fc.assert(property, {
     seed: 1,
-    numRuns: sized({ check: 500, ci: 10_000, nightly: 50_000 }),
+    numRuns: sized(500, 10_000),
   });
   expect([...verdicts].toSorted()).toEqual(['linearizable', 'not-linearizable']);
 });

@@ -8,7 +8,7 @@ import { textOf } from '../model/operation.ts';
 import { exactNumber, formatValue } from '../model/values.ts';
 import { readHistoryFile, readValue } from './history-file.ts';
 
-const RUNS = { seed: 1, numRuns: sized({ check: 30, ci: 300, nightly: 50_000 }) };
+const RUNS = { seed: 1, numRuns: sized(30, 300) };
 
 const { value: values } = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(

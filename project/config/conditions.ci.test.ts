@@ -1,3 +1,4 @@
+// @isolated: it removes the folder of all bundles.
 /** Every bundle of the user's code obeys `customConditions`. */
 import { readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -4,11 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { transpileExport } from './load-peer.ts';
-
-jest.setTimeout(60_000);
 
 const TSX = pathToFileURL(createRequire(resolve('package.json')).resolve('tsx')).href;
 const RAFT = pathToFileURL(resolve('raft/index.ts')).href;

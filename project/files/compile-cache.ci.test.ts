@@ -1,3 +1,4 @@
+// @isolated: it mocks modules.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';

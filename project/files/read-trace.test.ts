@@ -6,11 +6,11 @@ import { printTrace } from '../../record/exports/trace/print.ts';
 import { MAX_FILE_SIZE } from '../../sim/schedule/file/checked-json.ts';
 import { run } from '../../test/command-line.ts';
 import { errorOf } from '../../test/error-of.ts';
-import { runProgramAlone } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { ciTest } from '../../test/tiered-test.ts';
 import { writeArtefactTo } from './artefact.ts';
 import { readTrace } from './read-trace.ts';
+import { runInFolder } from '../../test/command-in-folder.ts';
 
 const OLD = readFileSync('test/compatibility/stored/0.2.0/shrunk.trace.jsonl', 'utf8');
 const parsed = parseTrace(OLD, 'x');
@@ -58,7 +58,7 @@ ciTest("the trace of a user's peer is not replayed with another of its name", as
   const cwd = temporaryFolder();
   const source = `export { raft as default } from ${JSON.stringify(resolve('raft/index.ts'))};`;
   writeFileSync(join(cwd, 'mine.ts'), source);
-  const type = (line) => runProgramAlone(line.split(' '), { cwd });
+  const type = (line) => runInFolder(line.split(' '), { cwd });
   await type('export trace 1 --peer mine.ts --to 20 -o run.jsonl');
   expect(await type('replay run.jsonl')).toMatchObject({
     code: 3,

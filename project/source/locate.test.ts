@@ -23,7 +23,7 @@ import { listedSuspects, suspectRequests } from '../../record/cause/sources.ts';
 import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { explainResult, locateConflict, locateEvents } from './locate.ts';
 import { inspectorSession, request, scripts } from './own-inspector.ts';
 import { SourceText } from './source-text.ts';
@@ -115,7 +115,7 @@ test.each([
   expect(new SourceText().functionAt({ file, line })?.name).toBe(name);
 });
 
-nightlyTest('a pure peer is named at the line that changed its state', () => {
+ciTest('a pure peer is named at the line that changed its state', () => {
   const { source } = locateConflict(record(doubleVote, TWO_VOTES))!.misstep!;
   const { action, line, code } = source!;
   expect([action, code.lines[line - code.first]]).toEqual([
@@ -190,7 +190,7 @@ describe('a class', () => {
     expect(source!.callers[0]).toMatchObject({ function: 'stand' });
   });
 
-  nightlyTest('keeps its script without probes for debuggers', async () => {
+  ciTest('keeps its script without probes for debuggers', async () => {
     const run = record(await mistaken(UNSTORED), [stand(1)]);
     inspectorSession();
     const file = realpathSync(locateEvents(run, [{ event: 0 }])[0]!.file);

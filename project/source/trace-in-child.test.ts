@@ -1,3 +1,4 @@
+// @isolated: it needs the real tracer.
 import childProcess from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

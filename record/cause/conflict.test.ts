@@ -83,7 +83,7 @@ test('a peer that throws at startup has no conflict', () => {
 ciTest.each(['portfolio', 'modern'])(
   'no step of a correct Raft is reported as a deviation: %s',
   (scenario) => {
-    for (let seed = 1; seed <= sized({ check: 10, nightly: 500 }); seed++) {
+    for (let seed = 1; seed <= sized(10); seed++) {
       const recording = recordingOf([scenario, seed, 3 + (seed % 3)]);
       expect(conflictOf(recording)).toBeNull();
       const steps = new Steps(recording);

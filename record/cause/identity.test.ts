@@ -9,7 +9,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { recordingOfBug } from '../../test/marked-bugs.ts';
 import { suspectRequests } from './sources.ts';
 import { identify as identifyFailure, identityOf } from './identity.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function identify(peer: Peer, schedule: Schedule): string {
   const { violation, events } = runSchedule(peer, schedule);
@@ -33,7 +33,7 @@ function identitiesOf(bug: string, seeds: readonly number[]): string[] {
   return [...new Set(all)];
 }
 
-nightlyTest.each<[string, Record<string, number[]>]>([
+ciTest.each<[string, Record<string, number[]>]>([
   [
     'Fresh Reads',
     {

@@ -51,7 +51,7 @@ test('exports an election and a command line by line', () => {
 });
 
 ciTest('despite losses and crashes, each message is received once and after its Ready', () => {
-  for (let seed = 1; seed <= sized({ check: 10, nightly: 1_000 }); seed++) {
+  for (let seed = 1; seed <= sized(10); seed++) {
     const faults = [crash(1 + (seed % 3), SECOND), crash(1 + ((seed + 1) % 3), 2 * SECOND)];
     const lines = readEtcdTrace(traced(seed, faults, 50_000));
     expect(lines.filter(({ name }) => name === 'InitState').length).toBe(5);

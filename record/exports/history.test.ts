@@ -9,7 +9,7 @@ import { printHistory } from './history.ts';
 import { inLogOrder, operationsOf, type Operation } from './operations.ts';
 import type { AnyRecording } from './format/options.ts';
 import { printPorcupine } from './porcupine.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 interface Line {
   readonly index: number;
@@ -169,7 +169,7 @@ function expectPorcupine(recording: AnyRecording): void {
   }
 }
 
-nightlyTest(
+ciTest(
   'every window of a linearizable history is linearizable, and omits overwritten values',
   () => {
     const recording = recordingOf(['calm', 1, 3]);

@@ -11,7 +11,7 @@ import { allExports, exportNamed } from './index.ts';
 import { MAIN } from '../../test/program.ts';
 import type { AnyRecording } from './format/options.ts';
 import { leading } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** A run whose clients send C0 and C1 terminal control codes and text direction overrides. */
 const hostile = ((): AnyRecording => {
@@ -26,7 +26,7 @@ const hostile = ((): AnyRecording => {
 const NAMES = allExports().map(({ name }) => name);
 
 describe('the same run gives the same bytes in another process, time zone and language', () => {
-  nightlyTest.each(leading(NAMES, 2, 2))('%s', (name) => {
+  ciTest.each(leading(NAMES, 2, 2))('%s', (name) => {
     const format = exportNamed(name)!;
     const sample = ['canary', 2, 5] as const;
     const recording: AnyRecording = new Recording(

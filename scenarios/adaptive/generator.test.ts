@@ -42,9 +42,9 @@ function runsOfKind(kind, peer, count, servers = 5) {
 const directionOf = ({ walk }) => walk?.walker.direction;
 
 test.each([
-  [raft.name, raft, sized({ check: 2, ci: 15, nightly: 20_000 })],
-  [modernRaft.name, modernRaft, sized({ check: 2, ci: 15, nightly: 20_000 })],
-  [guardedRaft.name, guardedRaft, sized({ check: 1, ci: 2, nightly: 2_000 })],
+  [raft.name, raft, sized(2, 15)],
+  [modernRaft.name, modernRaft, sized(2, 15)],
+  [guardedRaft.name, guardedRaft, sized(1, 2)],
 ])('raises no alarm on %s', (_name, peer, count) => {
   expect(seeds(count).filter((seed) => run(peer, { seed }).verdict !== 'pass')).toEqual([]);
 });
@@ -85,6 +85,13 @@ test('each suitable kind gets its share of the weights, and no other kind gets a
 test('a pair of servers with a fixed membership gets many traffic walks', () => {
   const walkers = seeds(200).map((seed) => drawAdaptive(raft, seed, 2).walk?.walker.kind);
   expect(walkers.filter((kind) => kind === 'traffic').length).toBeGreaterThan(60);
+});
+
+test('a large seed, whose low half is negative, gets a long log of a whole number of commands', () => {
+  const commands = [-200, -400, -600].map(
+    (low) => directionOf(drawAdaptive(raft, { high: 7, low }, 3)).commands,
+  );
+  expect(commands).toEqual([300, 1_100, 70]);
 });
 
 test('a peer that needs a clock gets only timed runs', () => {
@@ -222,7 +229,7 @@ test.each([
   [['command', 'config'], modernRaft],
 ] as const)('entries of the kinds %j return to the leader that lost them', (wanted, given) => {
   const peer = withClients(given);
-  const runs = runsOfKind('returning entries', peer, sized({ check: 30, nightly: 1_000 }));
+  const runs = runsOfKind('returning entries', peer, sized(30));
   const kinds = runs.map((schedule) => returnedIn(peer, schedule));
   expect(kinds.filter(({ length }) => length > 0).length).toBeGreaterThan(runs.length / 2);
   expect(kinds.flat()).toEqual(expect.arrayContaining([...wanted]));

@@ -3,12 +3,10 @@ import { expect, test } from '@jest/globals';
 import { run, subjectOf } from '../../api/run.ts';
 import { seedOf } from '../../sim/random/choose.ts';
 import { runToEnd } from '../../sim/run.ts';
-import { firstAlarm } from '../../test/first-alarm.ts';
+import { foundAlarm } from '../../test/first-alarm.ts';
 import { peerOf } from '../../test/generated-peers/choices.ts';
 import { SITUATIONS } from '../../test/peers/situations.ts';
 import { second } from '../../test/recovery/peers.ts';
-import { sized } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
 import { replace } from '../../tools/mutants/edits.ts';
 import { drawKind } from './generator.ts';
 import { KINDS } from './kinds.ts';
@@ -79,10 +77,13 @@ test.each([
   expect(codesOf(correct)).toEqual([]);
 });
 
-nightlyTest.each(SITUATIONS.map((pair) => [pair[0].name, ...pair]))(
+test.each(SITUATIONS.map((pair) => [pair[0].name, ...pair]))(
   '%s fails within 600 seeds, and its twin passes',
-  (_, faulty, twin) => {
-    expect(run(faulty, { seed: firstAlarm(faulty, 600).seed }).verdict).toBe('violation');
-    expect(firstAlarm(twin, sized({ check: 1, nightly: 600 }))).toBeNull();
+  (name, faulty, twin) => {
+    const { seed } = foundAlarm(name, 600, faulty);
+    expect([faulty, twin].map((peer) => run(peer, { seed }).verdict)).toEqual([
+      'violation',
+      'pass',
+    ]);
   },
 );

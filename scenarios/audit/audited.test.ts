@@ -14,7 +14,7 @@ import { runSchedule, type RunResult } from '../../sim/run.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { scenarioNamed } from '../index.ts';
 import { AUDIT_RULES, audited } from './audited.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function run(peer: Peer, scenario: string, low: number): RunResult {
   const seed = { high: 0, low };
@@ -103,14 +103,14 @@ test.each(leading(MISTAKES, 1))('%s detects: %s', (rule, code, mistaken) => {
   expect(found).toContain(`${rule}: ${code}`);
 });
 
-nightlyTest.each<readonly [string, RaftPeer, number]>([
+ciTest.each<readonly [string, RaftPeer, number]>([
   ['portfolio', raft, 10],
   ['modern', modernRaft, 20],
   ['modern-chaos', modernRaft, 2],
   ['lease-guard', guardedRaft, 1],
 ])('in %s, the audit reports no violation and does not change the run', (scenario, plain, runs) => {
   const peer = audited(plain);
-  for (let low = 1; low <= runs * sized({ check: 1, nightly: 300 }); low++) {
+  for (let low = 1; low <= runs * sized(1); low++) {
     const { violation, hash } = run(peer, scenario, low);
     expect([low, violation, hash]).toEqual([low, null, run(plain, scenario, low).hash]);
   }

@@ -83,7 +83,7 @@ test.each(leading(judged, 2, 15))(
 );
 
 ciTest('waiting for a heartbeat is no bug by itself', async () => {
-  for (let low = 1; low <= sized({ check: 1, nightly: 50 }); low++) {
+  for (let low = 1; low <= sized(1); low++) {
     const { report } = await judgedByLab('TestFigure82C', low, sendingWithHeartbeats(raft));
     expect(report.failure).toBeNull();
   }

@@ -4,9 +4,9 @@ import { modernRaft } from '../../raft/index.ts';
 import { sized } from '../../test/tier.ts';
 import { drawPartial, type Graph } from './graphs.ts';
 import { tallyPartially, type PartialOutcome } from './testing/trial.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 1, nightly: 1_000 });
+const SEEDS = sized(1);
 
 type How = PartialOutcome['how'];
 
@@ -35,7 +35,7 @@ test('all generated times are whole microseconds', () => {
 });
 
 describe.each(Object.entries(EXPECTED))('%s', (graph, expected) => {
-  nightlyTest.each(OPTIONS.map((options, i) => [options, expected[i]!] as const))(
+  ciTest.each(OPTIONS.map((options, i) => [options, expected[i]!] as const))(
     'with %j: %s',
     (options, how) => {
       const { counts } = tallyPartially(modernRaft, graph as Graph, options, SEEDS);

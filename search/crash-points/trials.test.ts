@@ -13,7 +13,7 @@ import { continuationsFor, describeContinuation } from './continuation.ts';
 import { findCrashPoints, sampleEvenly, type CrashPoint } from './find.ts';
 import { CrashTrials, type CrashFinding } from './trials.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 interface Tried {
   readonly base: Schedule;
@@ -72,11 +72,11 @@ describe('correct servers survive every crash', () => {
     ['figure-8', 7, 5, 200],
   ];
 
-  nightlyTest.each(leading(bases, 4, 4))(
+  ciTest.each(leading(bases, 4, 4))(
     '%s, seed %i, %i servers, %i decisions',
     (name, seed, peers, decisions) => {
       const { points, runs, findings, limits } = tryAll(name, seed, peers, decisions, {
-        limit: sized({ check: 8, nightly: 24 }),
+        limit: sized(8),
       });
       expect(findings.map(({ violation, point }) => [violation, point])).toEqual([]);
       expect(limits).toBe(0);
@@ -98,7 +98,7 @@ describe("finds a bug that needs a precisely placed crash, using only Raft's gua
     ['bug-wiped-disk', 3, 'Election Safety'],
   ];
 
-  nightlyTest.each(leading(bugs, 2, 2))('%s', (name, seed, property) => {
+  ciTest.each(bugs)('%s', (name, seed, property) => {
     const { peer } = scenarioNamed(name)!;
     const { base, points, findings } = tryAll('calm', seed, 3, 100, {
       peer,
@@ -126,7 +126,7 @@ describe("finds a bug that needs a precisely placed crash, using only Raft's gua
 describe('a finding', () => {
   const { peer } = scenarioNamed('bug-early-ack')!;
 
-  nightlyTest('is a schedule that fails in the same way, all of whose decisions apply', () => {
+  ciTest('is a schedule that fails in the same way, all of whose decisions apply', () => {
     const { findings } = tryAll('calm', 1, 3, 100, { peer, promises: true });
     const kinds = new Set<string>();
     for (const { schedule, violation, continuation } of findings) {
@@ -141,9 +141,9 @@ describe('a finding', () => {
     expect([...kinds]).toContain('restart liveness');
   });
 
-  nightlyTest('does not depend on which points are tried, or in which order', () => {
+  ciTest('does not depend on which points are tried, or in which order', () => {
     const source = promisesOnly(drawn(scenarioNamed('calm')!, 1, 3));
-    const base = crashBase(peer, source, sized({ check: 25, nightly: 80 })).schedule;
+    const base = crashBase(peer, source, sized(25)).schedule;
     const { points } = findCrashPoints(peer, base);
     const all = new CrashTrials(peer, base);
     const inOrder = points.map((point) => all.try(point));

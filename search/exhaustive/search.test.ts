@@ -14,10 +14,10 @@ import { scheduleOf, type SearchResult } from './search.ts';
 import { searchExhaustively } from './testing.ts';
 import { keyOf, type State } from './state.ts';
 import { leading, sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 /** The number of pairs of paths that lead to the same state. */
-const PAIRS = sized({ check: 20, nightly: 600 });
+const PAIRS = sized(20);
 
 const BOUNDS = { depth: 6, maxStates: 100_000, crashes: 1, proposals: 1, timeouts: 2 };
 
@@ -77,7 +77,7 @@ describe('double votes', () => {
     expect(runSchedule(doubleVote, schedule!).violation).toEqual(violation);
   });
 
-  nightlyTest('lead to two leaders in no fewer steps than the shrinker finds', () => {
+  ciTest('lead to two leaders in no fewer steps than the shrinker finds', () => {
     const found = [2, 3].map((peers) => search(doubleVote, peers, {}, {}, 'end-to-end'));
     expect(found.map(({ violation }) => violation?.property)).toEqual([
       'Election Safety',
@@ -99,12 +99,12 @@ describe('double votes', () => {
   });
 });
 
-nightlyTest('the search is deterministic', () => {
+ciTest('the search is deterministic', () => {
   expect(search(doubleVote, 3)).toEqual(search(doubleVote, 3));
   expect(search(raft, 3)).toEqual(search(raft, 3));
 });
 
-nightlyTest('untouched servers are interchangeable', () => {
+ciTest('untouched servers are interchangeable', () => {
   for (const checks of [undefined, 'end-to-end'] as const) {
     const all = search(doubleVote, 3, { interchangeable: false }, {}, checks);
     const some = search(doubleVote, 3, {}, {}, checks);
@@ -134,7 +134,7 @@ test('rejects a peer whose states cannot be compared', () => {
 describe('merged states', () => {
   const options: SearchOptions = { ...BOUNDS, depth: 9, crashes: 2, proposals: 2, timeouts: 4 };
 
-  nightlyTest.each([
+  ciTest.each([
     ['two leaders', { slow: true }, 'end-to-end', 0],
     ['two votes', {}, undefined, PAIRS / 4],
     ['two votes', { slow: true }, undefined, PAIRS / 12],

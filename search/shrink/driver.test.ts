@@ -10,7 +10,7 @@ import { runSchedule } from '../../sim/run.ts';
 import { withRules } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { shrinkWithin, type ShrinkOptions } from './driver.ts';
 import type { Failing } from './trial.ts';
 
@@ -98,7 +98,7 @@ test('a run that is already converted is converted again only if those decisions
   expect(repaired).toBe(plain);
 });
 
-nightlyTest('a liveness failure does not turn into a simpler one', () => {
+ciTest('a liveness failure does not turn into a simpler one', () => {
   // Long logs take no proposals, and a first election is never repeated.
   const peer = withMembers(raft, {
     step(config, state, input) {
@@ -115,7 +115,7 @@ nightlyTest('a liveness failure does not turn into a simpler one', () => {
   expect(best.decisions.length).toBeLessThan(20);
 });
 
-nightlyTest('Figure 8 takes at most 30 steps, also up to the loss of the entry', () => {
+ciTest('Figure 8 takes at most 30 steps, also up to the loss of the entry', () => {
   const { peer } = scenarioNamed('bug-commit-by-counting')!;
   const schedule = drawn('bug-commit-by-counting', 21);
   const late = { ...schedule, config: withRules(schedule.config, { checks: 'end-to-end' }) };

@@ -15,7 +15,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { withDecisions } from '../../sim/to-decisions.ts';
 import { leading } from '../../test/tier.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { shrinkWithin, type SearchProgress } from './driver.ts';
 import { previewsOf, runWithin, WHOLE, withCut, type Cut } from './early-cut.ts';
 import type { Failing } from './trial.ts';
@@ -113,7 +113,7 @@ describe('a preview that misleads', () => {
     return { ...shrinkWithin(peer, original, options)!.result, seen };
   }
 
-  nightlyTest('is corrected, and the search continues', () => {
+  ciTest('is corrected, and the search continues', () => {
     const { first, best, seen } = shrinkUntil(() => false);
     expect(seen.map(({ decisions }) => decisions)).toContain(0);
     // Each server campaigns and crashes. The heal phase restarts it.
@@ -128,7 +128,7 @@ describe('a preview that misleads', () => {
     expectReal(best, first);
   });
 
-  nightlyTest('gives the same result however often the caller confirms it', () => {
+  ciTest('gives the same result however often the caller confirms it', () => {
     const [rarely, often] = [false, true].map((confirms) => shrinkUntil(() => false, confirms));
     expect([often!.runs, often!.best.schedule]).toEqual([rarely!.runs, rarely!.best.schedule]);
   });
@@ -146,7 +146,7 @@ test('a search reports its original after two runs, and a stop then takes no who
   expect(Math.round(steps / perRun)).toBe(2);
 });
 
-nightlyTest('a joint configuration that never ends shrinks from thousands of decisions', () => {
+ciTest('a joint configuration that never ends shrinks from thousands of decisions', () => {
   const { name, peer, draw } = scenarioNamed('bug-joint-for-ever')!;
   const schedule = { scenario: name, seed: seedOf(3), ...draw(seedOf(3), 5) };
   const { first, best } = shrinkWithin(peer, schedule, {})!.result;

@@ -9,7 +9,7 @@ import { runSchedule } from '../../sim/run.ts';
 import type { Decision } from '../../sim/schedule/decision.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { enact } from './enactment.ts';
 import { outlineOf, type Goal } from './outline.ts';
 import { Punctuality } from './punctuality.ts';
@@ -85,7 +85,7 @@ describe('a peer that reads a clock', () => {
   });
 });
 
-nightlyTest(
+ciTest(
   'a failure that needs a membership change and several leaders loses its spare servers',
   () => {
     const name = 'bug-configuration-not-reverted';

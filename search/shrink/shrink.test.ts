@@ -11,7 +11,7 @@ import { signatureOf } from '../../sim/check/signature.ts';
 import { searchOf, shrink, type ShrinkResult } from './shrink.ts';
 import { searchAdaptively } from './strategies.ts';
 import { leading } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function scheduleOf(scenario: string, seed: string, peers = 5): Schedule {
   const value = parseSeed(seed)!;
@@ -43,11 +43,11 @@ const FAILING = [
   ['bug-forgotten-vote', '3', 14],
 ] as const;
 
-const SHRUNK = leading(FAILING, 2, 2);
+const SHRUNK = leading(FAILING, 2);
 const SEEDS = SHRUNK.map(([scenario, seed]): [string, string] => [scenario, seed]);
 
 describe('shrinking', () => {
-  nightlyTest.each(SHRUNK)(
+  ciTest.each(SHRUNK)(
     '%s, seed %s: at most %i decisions, and still the same failure',
     (scenario, seed, most) => {
       const { peer } = scenarioNamed(scenario)!;
@@ -76,7 +76,7 @@ describe('shrinking', () => {
     });
   });
 
-  nightlyTest('reduces thousands of events to Figure 8', () => {
+  ciTest('reduces thousands of events to Figure 8', () => {
     const { config, ...rest } = scheduleOf('bug-commit-by-counting', '21');
     // That check would end the run at the wrong commit, long before the entry is lost.
     const schedule = { ...rest, config: withRules(config, { without: ['Commit Own Term'] }) };
@@ -92,7 +92,7 @@ describe('shrinking', () => {
     expect(shrinkAnew('bug-early-ack', '3', 500)).toEqual(shrinkAnew('bug-early-ack', '3', 500));
   });
 
-  nightlyTest('servers and commands are named in the order in which they appear', () => {
+  ciTest('servers and commands are named in the order in which they appear', () => {
     const { decisions } = shrunk('bug-commit-by-counting', '21', 2_500).best;
     expect(decisions[0]).toEqual({ do: 'timeout', node: 1, timer: 'election' });
     const commands = decisions.flatMap((each) => (each.do === 'propose' ? [each.command] : []));
@@ -130,7 +130,7 @@ describe('shrinking', () => {
     },
   );
 
-  nightlyTest(
+  ciTest(
     'every intermediate schedule fails, fits in a file and is no longer than the previous one',
     () => {
       const { peer } = scenarioNamed('bug-forgotten-vote')!;
@@ -157,7 +157,7 @@ describe('shrinking', () => {
     },
   );
 
-  nightlyTest('a shrunk schedule can be shrunk again', () => {
+  ciTest('a shrunk schedule can be shrunk again', () => {
     const { peer } = scenarioNamed('canary')!;
     const { best } = shrunk('canary', '11');
     const again = shrink(peer, best.schedule, 1_000)!;
@@ -178,13 +178,10 @@ describe('shrinking', () => {
   });
 });
 
-nightlyTest(
-  'a retried read stays a retry: clients that lose answers are not simplified away',
-  () => {
-    const schedule = scheduleOf('canary', '11');
-    const clients = { ...schedule.config.clients, losesAnswers: true as const };
-    const lossy = { ...schedule, config: { ...schedule.config, clients } };
-    const result = shrink(scenarioNamed('canary')!.peer, lossy, 200);
-    expect(result!.best.schedule.config.clients).toMatchObject({ count: 0, losesAnswers: true });
-  },
-);
+ciTest('a retried read stays a retry: clients that lose answers are not simplified away', () => {
+  const schedule = scheduleOf('canary', '11');
+  const clients = { ...schedule.config.clients, losesAnswers: true as const };
+  const lossy = { ...schedule, config: { ...schedule.config, clients } };
+  const result = shrink(scenarioNamed('canary')!.peer, lossy, 200);
+  expect(result!.best.schedule.config.clients).toMatchObject({ count: 0, losesAnswers: true });
+});

@@ -11,7 +11,7 @@ import { portfolio, timed } from './portfolio.ts';
 import type { Strategy } from './strategy.ts';
 import { MOVE_KINDS, uniform } from './uniform.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function runs(strategy: Strategy, count: number, peers = 3): RunResult[] {
   return Array.from({ length: count }, (_, low) => {
@@ -24,9 +24,9 @@ function kindOf({ walk }: GeneratedSchedule): string {
   return walk?.walker.kind ?? 'timed';
 }
 
-const DRAWS = sized({ check: 3_000, nightly: 200_000 });
+const DRAWS = sized(3_000);
 
-nightlyTest('the portfolio divides events according to its declared shares', () => {
+ciTest('the portfolio divides events according to its declared shares', () => {
   const drawn = new Map<string, number>();
   for (let low = 0; low < DRAWS; low++) {
     const kind = kindOf(portfolio.draw({ high: 5, low }, 5));
@@ -45,7 +45,7 @@ nightlyTest('the portfolio divides events according to its declared shares', () 
 });
 
 describe('macros', () => {
-  const count = sized({ check: 80, nightly: 1_500 });
+  const count = sized(80);
   let walked: readonly RunResult[] | undefined;
   let base: readonly RunResult[] | undefined;
 
@@ -63,7 +63,7 @@ describe('macros', () => {
     'vote-refused-given',
   ];
 
-  nightlyTest.each(meant)('cause %s more often than random choice does', (name) => {
+  ciTest.each(meant)('cause %s more often than random choice does', (name) => {
     walked ??= runs(macros, count);
     base ??= runs(uniform, count);
     expect(perEvent(walked, name)).toBeGreaterThan(perEvent(base, name));

@@ -12,11 +12,7 @@ import { ownerOf } from '../node/clients.ts';
 
 // Clients were once answered for commands that no server had applied; the lowest seeds were 53 and
 // 115.
-const SEEDS = new Set([
-  53,
-  115,
-  ...Array.from({ length: sized({ check: 1, nightly: 5_000 }) }, (_, i) => i + 1),
-]);
+const SEEDS = new Set([53, 115, ...Array.from({ length: sized(1) }, (_, i) => i + 1)]);
 
 /** Replies with the command itself. */
 const echo: StateMachine<null> = {
@@ -66,7 +62,7 @@ function brokenBy(late: number, runs: number): Set<string | undefined> {
 }
 
 test('a server may answer 200 steps late, but one that never answers is detected in every run', () => {
-  expect(brokenBy(200, sized({ check: 25, nightly: 5_000 }))).toEqual(new Set([undefined]));
+  expect(brokenBy(200, sized(25))).toEqual(new Set([undefined]));
   expect(brokenBy(Infinity, 10)).toEqual(
     new Set(['_ has applied what request _ asked for, and never answered it']),
   );

@@ -18,7 +18,7 @@ import { catalogueOf, LOG_RELATIONS, OTHER_EVENTS, type Cell } from './catalogue
 import { completePeer } from '../peer/complete-peer.ts';
 import { compareLogs } from './count.ts';
 import { countCells, matrixOf } from './matrix.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const catalogue = catalogueOf(completePeer(raft));
 
@@ -211,42 +211,34 @@ describe('counting', () => {
     expect(simulation.tally.report()).toEqual(late);
   });
 
-  nightlyTest(
-    'reaches most of the catalogue and no impossible cell',
-    () => {
-      const RUNS = sized({ check: 50, nightly: 90 });
-      const reports: TallyReport[] = [];
-      for (let low = 1; low <= RUNS; low++) {
-        const simulation = simulated(500 + low, 3 + 2 * (low % 3));
-        simulation.run();
-        reports.push(simulation.tally.report());
-      }
-      const sum = reports.reduce(addReports);
-      const { reached, possible, contradicted } = countCells(catalogue, sum.cells);
-      expect(contradicted).toEqual([]);
-      expect(reached / possible).toBeGreaterThan(0.6);
-      const missed = situationsOf(raft).filter((name) => sum.situations[name] === 0);
-      expect(missed.filter((name) => name !== 'snapshot-keeps-suffix')).toEqual([]);
-    },
-    60_000,
-  );
+  ciTest('reaches most of the catalogue and no impossible cell', () => {
+    const RUNS = sized(50);
+    const reports: TallyReport[] = [];
+    for (let low = 1; low <= RUNS; low++) {
+      const simulation = simulated(500 + low, 3 + 2 * (low % 3));
+      simulation.run();
+      reports.push(simulation.tally.report());
+    }
+    const sum = reports.reduce(addReports);
+    const { reached, possible, contradicted } = countCells(catalogue, sum.cells);
+    expect(contradicted).toEqual([]);
+    expect(reached / possible).toBeGreaterThan(0.6);
+    const missed = situationsOf(raft).filter((name) => sum.situations[name] === 0);
+    expect(missed.filter((name) => name !== 'snapshot-keeps-suffix')).toEqual([]);
+  });
 
-  ciTest(
-    'reaches the additional cells of membership changes',
-    () => {
-      const besides = SITUATION_NAMES.filter((name) => !situationsOf(raft).includes(name));
-      const missed = new Set(besides);
-      for (let low = 1; low <= 300 && missed.size > 0; low++) {
-        const seed = { high: 0, low };
-        const drawn = adaptToPeer(modernRaft, seed, drawSwarm(seed, 5, EVERYTHING));
-        const { tally } = runSchedule(modernRaft, { scenario: 'test', seed, ...drawn });
-        for (const name of besides) if (tally.situations[name] > 0) missed.delete(name);
-      }
-      expect(besides.length).toBeGreaterThan(0);
-      expect([...missed]).toEqual([]);
-    },
-    60_000,
-  );
+  ciTest('reaches the additional cells of membership changes', () => {
+    const besides = SITUATION_NAMES.filter((name) => !situationsOf(raft).includes(name));
+    const missed = new Set(besides);
+    for (let low = 1; low <= 300 && missed.size > 0; low++) {
+      const seed = { high: 0, low };
+      const drawn = adaptToPeer(modernRaft, seed, drawSwarm(seed, 5, EVERYTHING));
+      const { tally } = runSchedule(modernRaft, { scenario: 'test', seed, ...drawn });
+      for (const name of besides) if (tally.situations[name] > 0) missed.delete(name);
+    }
+    expect(besides.length).toBeGreaterThan(0);
+    expect([...missed]).toEqual([]);
+  });
 
   test('reports reaching a cell that is declared impossible', () => {
     const impossible = catalogue.cells.find(({ status }) => status === 'impossible')!;

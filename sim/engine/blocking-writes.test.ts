@@ -37,7 +37,7 @@ function drawn(strategy: string, low: number): Schedule {
   return { scenario: 'test', seed, ...strategyNamed(strategy)!.draw(seed, 1 + (low % 4)) };
 }
 
-const SEEDS = Array.from({ length: sized({ check: 4, ci: 40, nightly: 5_000 }) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: sized(4, 40) }, (_, i) => i + 1);
 
 test.each(['timed', 'portfolio'])('a synchronous Raft passes only if it blocks: %s', (strategy) => {
   const violations = (peer: Peer): string[] =>

@@ -170,7 +170,7 @@ const throwing: typeof raft = {
   },
 };
 
-const MORE = sized({ check: 0.25, nightly: 20 });
+const MORE = sized(0.25);
 
 const KINDS: readonly (readonly [kind: string, runs: number, make: Make])[] = [
   ['chaos', 12 * MORE, scheduled((low) => [raft, chaos(low)])],

@@ -12,7 +12,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import { allRules } from '../check/invariants/rules.ts';
 import { sized } from '../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 const seed = (low: number): { high: number; low: number } => ({ high: 0, low });
 
@@ -89,14 +89,14 @@ describe('checkpoints', () => {
           expect(fresh.checker.save()).toEqual(simulation.checker.save());
         },
       ),
-      { numRuns: sized({ check: 10, nightly: 400 }) },
+      { numRuns: sized(10) },
     );
   });
 });
 
 describe('another protocol with the same peer interface', () => {
   ciTest('log shipping runs, commits and is safe under chaos', () => {
-    for (let n = 1; n <= sized({ check: 5, nightly: 200 }); n++) {
+    for (let n = 1; n <= sized(5); n++) {
       const { config, faults, ...rest } = chaos(n);
       // Its leader never changes, so it must come back.
       const result = runSchedule(logShipping, {
@@ -309,7 +309,7 @@ describe('the contract', () => {
   });
 
   ciTest('freezing changes nothing for a pure peer', () => {
-    for (let n = 1; n <= sized({ check: 2, nightly: 5 }); n++) {
+    for (let n = 1; n <= sized(2); n++) {
       expect(runSchedule(raft, chaos(n), { strict: true })).toEqual(runSchedule(raft, chaos(n)));
     }
   });
@@ -322,7 +322,7 @@ describe('the contract', () => {
 });
 
 describe('limits', () => {
-  nightlyTest('stop a message storm long before memory runs out', () => {
+  ciTest('stop a message storm long before memory runs out', () => {
     // Each received message triggers two more.
     const breeding: typeof raft = {
       ...raft,

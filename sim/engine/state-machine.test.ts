@@ -10,7 +10,7 @@ import { sized } from '../../test/tier.ts';
 import { drawSwarm, EVERYTHING } from '../faults/swarm.ts';
 import type { Observer } from '../world/observer.ts';
 import { runSchedule, type RunOptions } from '../run.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 import { simulate } from '../simulate.ts';
 import { CALM_CONFIG } from '../schedule/config.ts';
 import { keyValue } from '../peer/key-value.ts';
@@ -31,7 +31,7 @@ const counting: StateMachine<Seen, readonly [number, number]> = {
   },
 };
 
-const SEEDS = sized({ check: 2, nightly: 2_000 });
+const SEEDS = sized(2);
 
 function run(low: number, peer: typeof raft, options: RunOptions<never>) {
   const seed = { high: 0, low };
@@ -39,7 +39,7 @@ function run(low: number, peer: typeof raft, options: RunOptions<never>) {
   return runSchedule(peer, { scenario: 'service', seed, ...drawn }, options as never);
 }
 
-nightlyTest.each([
+ciTest.each([
   ['at once', raft],
   ['late', lateAnswers as unknown as typeof raft],
 ])('a peer that answers %s: every answer has its reply, and replicas agree', (_, peer) => {

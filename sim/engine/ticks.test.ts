@@ -18,7 +18,7 @@ import { CALM_CONFIG } from '../schedule/config.ts';
 import type { Fault } from '../schedule/fault.ts';
 import { simulate } from '../simulate.ts';
 import { toDecisions, withDecisions } from '../to-decisions.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function ticking(peer: object, options?: TickOptions): Peer {
   return withTicks(peer as AnyPeer, options);
@@ -200,10 +200,10 @@ describe.each([
     expect(() => readAtDeposedLeader(hidden, ['Read Quorum'])).toThrow('Fresh Reads');
   });
 
-  nightlyTest('raises no alarm in campaigns', () => {
+  ciTest('raises no alarm in campaigns', () => {
     const always = { ...modernRaft.options, leaseReads: { default: true } };
     const peer = withClients(ticking({ ...modernRaft, options: always }, options));
-    expect(alarmsOf([peer], 1, sized({ check: 3, ci: 15, nightly: 5_000 }))).toEqual([]);
+    expect(alarmsOf([peer], 1, sized(3, 15))).toEqual([]);
   });
 });
 

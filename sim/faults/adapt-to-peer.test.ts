@@ -9,9 +9,9 @@ import { simulate } from '../simulate.ts';
 import type { Observer } from '../world/observer.ts';
 import { adaptToPeer } from './adapt-to-peer.ts';
 import { drawSwarm, EVERYTHING } from './swarm.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = Array.from({ length: sized({ check: 10, nightly: 2_000 }) }, (_, i) => ({
+const SEEDS = Array.from({ length: sized(10) }, (_, i) => ({
   high: 0,
   low: i + 1,
 }));
@@ -40,7 +40,7 @@ describe('a peer that supports membership changes', () => {
     expect(Math.min(...sizes)).toBeLessThan(Math.max(...sizes));
   });
 
-  nightlyTest('changes its membership without a violation', () => {
+  ciTest('changes its membership without a violation', () => {
     const results = chaos.map((drawn, i) =>
       runSchedule(modernRaft, { scenario: 'test', seed: SEEDS[i]!, ...drawn }),
     );

@@ -216,6 +216,6 @@ ciTest('any outcome fits any volume, and simplifies to the one that loses nothin
       }
       expect(after(journal, loss)).toBe(textOf(new Volume(journal)));
     }),
-    { seed: 1, numRuns: sized({ check: 100, nightly: 20_000 }) },
+    { seed: 1, numRuns: sized(100) },
   );
 });

@@ -14,9 +14,9 @@ import { runSchedule } from '../run.ts';
 import { simulate } from '../simulate.ts';
 import type { Happening, Observer } from '../world/observer.ts';
 import { withDecisions } from '../to-decisions.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 10, nightly: 5_000 });
+const SEEDS = sized(10);
 
 function drawn(strategy: string, low: number): Schedule {
   const seed = { high: 2, low };
@@ -165,7 +165,7 @@ describe('a connection break', () => {
   });
 });
 
-nightlyTest('a run resumes identically from a checkpoint', () => {
+ciTest('a run resumes identically from a checkpoint', () => {
   for (let low = 1; low <= 5; low++) {
     const schedule = drawn('timed', low);
     const simulation = simulate({ peer: told, ...schedule });

@@ -22,5 +22,5 @@ function brokenBy(peer: typeof modernRaft, seeds: number): string | null {
 
 test('is linearizable with expiring sessions', () => {
   const service = { ...keyValue, replica: withExpiringSessions(keyValue, { idleRequests: 2 }) };
-  expect(brokenBy({ ...modernRaft, service }, sized({ check: 5, nightly: 500 }))).toBeNull();
+  expect(brokenBy({ ...modernRaft, service }, sized(5))).toBeNull();
 });

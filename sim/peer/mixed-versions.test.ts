@@ -12,9 +12,9 @@ import { runSchedule } from '../run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { simulate } from '../simulate.ts';
 import { mixedVersions } from './mixed-versions.ts';
-import { ciTest, nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 40, nightly: 10_000 });
+const SEEDS = sized(40);
 
 function drawn(low: number): Schedule {
   const seed = { high: 0, low };
@@ -28,7 +28,7 @@ const patient = createRaftPeer({ resendsSnapshot: (heartbeats) => heartbeats >= 
 describe('a rolling upgrade', () => {
   const upgrade = mixedVersions([raft, patient], (_, start) => (start > 1 ? 1 : 0));
 
-  nightlyTest('to a compatible version causes no violation', () => {
+  ciTest('to a compatible version causes no violation', () => {
     for (let low = 1; low <= SEEDS; low++) {
       expect([low, runSchedule(upgrade, drawn(low)).violation?.message]).toEqual([low, undefined]);
     }
@@ -64,7 +64,7 @@ describe('a rolling upgrade', () => {
     }
   });
 
-  nightlyTest('sends an old version no request that it does not handle', () => {
+  ciTest('sends an old version no request that it does not handle', () => {
     const back = (_: number, start: number) => (start > 1 ? 1 : 0);
     // A transfer message would be different, because an old version does not recognize it.
     const reading = { ...operated, inputs: ['read'] } as const;

@@ -8,7 +8,7 @@ import { runSchedule, type RunResult } from '../run.ts';
 import { parseScheduleFile, printScheduleFile } from '../schedule/file/schedule-file.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { drawOptions } from '../faults/adapt-to-peer.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 function drawn(low: number, options?: OptionValues): Schedule {
   const seed = { high: 0, low };
@@ -27,18 +27,15 @@ describe('peer options', () => {
     expect(run(1, { patience: 2 }).hash).not.toBe(hash);
   });
 
-  nightlyTest(
-    'are drawn independently from their candidate values, and none causes a violation',
-    () => {
-      const seen = new Set<string>();
-      for (let low = 1; low <= sized({ check: 20, nightly: 3_000 }); low++) {
-        const options = drawOptions(tuned, { high: 0, low });
-        seen.add(JSON.stringify(options));
-        expect([low, run(low, options).violation?.message]).toEqual([low, undefined]);
-      }
-      expect(seen.size).toBe(6);
-    },
-  );
+  ciTest('are drawn independently from their candidate values, and none causes a violation', () => {
+    const seen = new Set<string>();
+    for (let low = 1; low <= sized(20); low++) {
+      const options = drawOptions(tuned, { high: 0, low });
+      seen.add(JSON.stringify(options));
+      expect([low, run(low, options).violation?.message]).toEqual([low, undefined]);
+    }
+    expect(seen.size).toBe(6);
+  });
 
   test('are part of a schedule file', () => {
     const schedule = drawn(1, { patience: 3, verbose: true });

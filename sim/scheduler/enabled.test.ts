@@ -21,7 +21,7 @@ import { toDecisions } from '../to-decisions.ts';
 import { enabled } from './enabled.ts';
 import type { Scheduler } from '../world/scheduler.ts';
 import { blockedReason } from './preconditions.ts';
-import { nightlyTest } from '../../test/tiered-test.ts';
+import { ciTest } from '../../test/tiered-test.ts';
 
 type AnyPeer = Peer;
 type World = Simulation;
@@ -29,7 +29,7 @@ type World = Simulation;
 /**
  * Positions examined in all runs of a kind and in one run, and choices carried out at one position.
  */
-const POSITIONS_OF_A_KIND = sized({ check: 12, nightly: 7_000 });
+const POSITIONS_OF_A_KIND = sized(12);
 const POSITIONS = 45;
 const MEMBERS = 4;
 
@@ -234,7 +234,7 @@ function carryOut(run: Run, choice: Choice): number {
 }
 
 describe('the next event is always enabled, and every enabled event can happen', () => {
-  nightlyTest.each(leading(RUNS, RUNS.length - BY_CLOCK.length, RUNS.length - BY_CLOCK.length))(
+  ciTest.each(leading(RUNS, RUNS.length - BY_CLOCK.length, RUNS.length - BY_CLOCK.length))(
     'in runs of %s',
     (_name, schedule) => {
       const draw = new Sequence({ high: 0, low: 13 }, 'positions');
@@ -250,7 +250,7 @@ describe('the next event is always enabled, and every enabled event can happen',
   );
 });
 
-nightlyTest('also with disks that reject writes', () => {
+ciTest('also with disks that reject writes', () => {
   const draw = new Sequence({ high: 0, low: 13 }, 'positions');
   const peer = retrying as AnyPeer;
   const looked = [1, 2, 3, 4].map((low) => {

@@ -49,7 +49,7 @@ ciTest('pops by time, then tie-break, then insertion, like a sorted list', async
       }
       expect(queue.pop()).toBeNull();
     }),
-    { numRuns: sized({ check: 50, nightly: 3_000 }) },
+    { numRuns: sized(50) },
   );
 });
 

@@ -55,7 +55,7 @@ function nameOf({ from, to, kind, nth }) {
 /** Returns the start, some later positions, and as many in the heal phase. */
 function positionsOf({ events, length }) {
   const heal = events.findIndex(({ name }) => name === 'heal');
-  const count = sized({ check: 2, nightly: 8 });
+  const count = sized(2);
   const between = (from, to) =>
     Array.from({ length: count }, (_, i) => from + Math.ceil(((i + 0.5) * (to - from)) / count));
   const all = heal < 0 ? between(0, length - 1) : [...between(0, heal), ...between(heal, length)];
@@ -152,40 +152,32 @@ describe('the full checks contradict no pass', () => {
     ['a class that forgets what it has stored', () => hosted('forgetful-glue')],
   ];
 
-  // The last row takes a minute, so only the nightly tier has it.
-  test.each(leading(failures, 6, 6))(
-    '%s',
-    async (_, record) => {
-      const parent = await record();
-      expect(parent.violation).not.toBeNull();
-      const wasLost = lostIn(parent);
-      const verdicts = new Set();
-      for (const { label, loses, schedule, result } of branchesOf(parent)) {
-        verdicts.add(result.verdict);
-        if (result.verdict !== 'pass') continue;
-        const isLost = (message) => loses(message) || wasLost(message);
-        const found = violationOfWholeRun(parent.peer, schedule, isLost);
-        expect([label, found, result.recovery]).toEqual([label, null, 'recovered']);
-      }
-      expect(verdicts).toContain('violation');
-      expect(verdicts).not.toContain('limit');
-    },
-    120_000,
-  );
+  // The last two rows are slow.
+  test.each(leading(failures, 0, 5))('%s', async (_, record) => {
+    const parent = await record();
+    expect(parent.violation).not.toBeNull();
+    const wasLost = lostIn(parent);
+    const verdicts = new Set();
+    for (const { label, loses, schedule, result } of branchesOf(parent)) {
+      verdicts.add(result.verdict);
+      if (result.verdict !== 'pass') continue;
+      const isLost = (message) => loses(message) || wasLost(message);
+      const found = violationOfWholeRun(parent.peer, schedule, isLost);
+      expect([label, found, result.recovery]).toEqual([label, null, 'recovered']);
+    }
+    expect(verdicts).toContain('violation');
+    expect(verdicts).not.toContain('limit');
+  });
 });
 
 describe('every branch of a Raft that ignores its messages stalls', () => {
   test.each([
     ['its stall', () => new Recording(neverElects, STALL)],
     ['a timed run without a heal phase', () => timed(neverElects, { durationUs: 700_000 })],
-  ])(
-    '%s',
-    (_, record) => {
-      for (const { label, result } of branchesOf(record()))
-        expect([label, result.violation?.property]).toEqual([label, 'Liveness After Heal']);
-    },
-    120_000,
-  );
+  ])('%s', (_, record) => {
+    for (const { label, result } of branchesOf(record()))
+      expect([label, result.violation?.property]).toEqual([label, 'Liveness After Heal']);
+  });
 });
 
 describe('every branch of a correct Raft recovers', () => {
@@ -197,17 +189,13 @@ describe('every branch of a correct Raft recovers', () => {
     ['a branch of a script', () => branched(scripted(raft), 5, { kind: 'crash', node: 1 })],
     ['the run of a fixed failure', () => new Recording(raft, recordingOfBug('early-ack').schedule)],
     ['a class', () => hosted('glue')],
-  ])(
-    '%s',
-    async (_, record) => {
-      const parent = await record();
-      expect(parent.result.verdict).toBe('pass');
-      for (const { label, result } of branchesOf(parent)) {
-        const { verdict, violation, recovery, inapplicable } = result;
-        const outcome = [label, violation?.message, verdict, recovery, inapplicable];
-        expect(outcome).toEqual([label, undefined, 'pass', 'recovered', []]);
-      }
-    },
-    120_000,
-  );
+  ])('%s', async (_, record) => {
+    const parent = await record();
+    expect(parent.result.verdict).toBe('pass');
+    for (const { label, result } of branchesOf(parent)) {
+      const { verdict, violation, recovery, inapplicable } = result;
+      const outcome = [label, violation?.message, verdict, recovery, inapplicable];
+      expect(outcome).toEqual([label, undefined, 'pass', 'recovered', []]);
+    }
+  });
 });

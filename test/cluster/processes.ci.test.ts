@@ -1,4 +1,3 @@
-// @isolated: it waits for processes, which would hold up a batch.
 /** The repaired template serves clients from real processes, which are killed and restarted. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

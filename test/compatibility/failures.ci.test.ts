@@ -1,12 +1,10 @@
 /** A saved file lasts for all releases: each stored failure must still violate the same check. */
-import { fork, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
 import { edit } from '../journals.ts';
 import { SOURCES } from '../program.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
 import { leading } from '../tier.ts';
 import {
   cli,
@@ -19,9 +17,6 @@ import {
   read,
 } from './files.ts';
 import { withPeers } from './with-peers.ts';
-
-// The first build compiles Go's library.
-jest.setTimeout(900_000);
 
 const NO_REPAIR = { code: 6, text: expect.stringContaining('INCOMPLETE') };
 
@@ -94,36 +89,13 @@ const EXCEPTED = EXCEPTIONS.flatMap(({ names }) => names);
 const recorded = (name) => RECORDED.find((each) => each.name === name);
 
 const copies = new Map();
-let replayer;
-let exited;
 
-beforeAll(() => {
-  replayer = fork(resolve('test/compatibility/replay-process.ts'), {
-    cwd: temporaryFolder(),
-    execArgv: SOURCES.slice(0, 2),
-    // With this, a report starts no further process for its source lines, which would take a second.
-    env: { ...process.env, RAFT_SIM_TRACING: '1' },
-    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-  });
-  exited = once(replayer, 'exit');
-});
-
-afterAll(async () => {
-  if (replayer.connected) replayer.disconnect();
-  await exited;
-});
-
-async function replay({ name, peer }) {
+function replay({ name, peer }) {
   const project = projectOf(name);
   if (!copies.has(project)) copies.set(project, copyProject(project));
-  // The process keeps its working directory, because esbuild reads that only once.
-  const inCopy = (path) => join(copies.get(project), path);
-  const config = existsSync(inCopy(CONFIG)) ? ['--config', inCopy(CONFIG)] : [];
-  const options = peerOption(peer).length === 0 ? config : [...config, '--peer', inCopy(peer)];
-  replayer.send([inCopy(relative(project, name)), ...options]);
-  const [outcome] = await Promise.race([once(replayer, 'message'), exited]);
-  if (replayer.exitCode !== null || outcome === null) throw new Error('The process has ended.');
-  return { code: outcome.code, text: outcome.printed.replaceAll(/\s+/g, ' ') };
+  return cli(copies.get(project), 'replay', relative(project, name), ...peerOption(peer)).then(
+    ({ code, text }) => ({ code, text }),
+  );
 }
 
 withPeers(

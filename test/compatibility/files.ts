@@ -3,9 +3,10 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
-import { PACKAGE, runProgramAlone } from '../program.ts';
+import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { writeFiles } from '../write-files.ts';
+import { runInFolder } from '../command-in-folder.ts';
 
 export const CONFIG = 'raft-sim.config.ts';
 export const STORED: string = resolve('test/compatibility/stored');
@@ -114,6 +115,6 @@ export async function cli(
   ...more: readonly string[]
 ): Promise<Outcome> {
   const args = [...words.split(' '), ...more];
-  const { code, out, err } = await runProgramAlone(args, { cwd, env: GO_ENVIRONMENT });
+  const { code, out, err } = await runInFolder(args, { cwd, env: GO_ENVIRONMENT });
   return { code, out, text: `${out} ${err}`.replaceAll(/\s+/g, ' ') };
 }

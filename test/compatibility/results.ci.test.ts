@@ -1,15 +1,11 @@
 /** A seed lasts for one release, so the results of an earlier one keep their sums and stay apart. */
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { packageVersion } from '../../lib/node/package-version.ts';
 import { edit } from '../journals.ts';
-import { tierOf } from '../tier.ts';
 import { cli, copyProject, FILES, filesIn, filesOf, peerOption, projectOf } from './files.ts';
 import { withPeers } from './with-peers.ts';
-
-// The first build compiles Go's library.
-jest.setTimeout(900_000);
 
 const NEWEST = '58558b5f';
 const CANARY = 'fuzz --scenario canary --strategy macros --servers 3 --jobs 1 --no-shrink';
@@ -30,15 +26,6 @@ const CAMPAIGNS = [...new Set(filesOf('campaign').map(({ name }) => dirname(name
   const peer = PEERS[name] ?? named?.peer?.file ?? named?.directory;
   return { name, journals, report, peer, kind: journals[0].kind ?? 'fuzz' };
 });
-
-/** CI takes the newest release, the oldest shards and those that match `pattern`. The nightly run takes all. */
-const sample = (campaigns, pattern) =>
-  campaigns.filter(
-    ({ name }) =>
-      tierOf() === 'nightly' ||
-      [NEWEST, 'f7a05a6'].includes(name.split('/')[0]) ||
-      pattern.test(name),
-  );
 
 const sum = (all, valueOf) => all.reduce((total, each) => total + valueOf(each), 0);
 
@@ -103,9 +90,8 @@ describe('finished results', () => {
   /** This campaign began with the repository's regressions of its time, which `merge` asks for. */
   const LACKS_REGRESSIONS = '0.15.0/fuzz';
 
-  const finished = sample(
-    CAMPAIGNS.filter(({ name, journals }) => journals[0].ended && name !== LACKS_REGRESSIONS),
-    /^01fc6386.*lab-1|undeclared|walk-slow-timers|walk-many|clock\/crash/,
+  const finished = CAMPAIGNS.filter(
+    ({ name, journals }) => journals[0].ended && name !== LACKS_REGRESSIONS,
   );
   const merged = finished.filter(({ name }) => !(name in PRINTED));
   const hasReporters = ({ kind }) => ['fuzz', 'lab', 'own-tests'].includes(kind);
@@ -171,10 +157,7 @@ describe('finished results', () => {
 });
 
 withPeers(
-  sample(
-    CAMPAIGNS.filter(({ journals }) => !journals[0].ended),
-    /^cb26ade/,
-  ),
+  CAMPAIGNS.filter(({ journals }) => !journals[0].ended),
   (rows) => {
     test.each(rows)('%s is printed by --resume, and stays as it is', async (_, campaign) => {
       const command = campaign.kind === 'fuzz' ? 'fuzz' : 'lab --own-tests';

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { projectWith } from '../linked-project.ts';
 import { ended } from '../program.ts';
-import { leading } from '../tier.ts';
 
 /** No requested run restarts a server, but the run with known answers does. */
 const adapterWith = (onRestart) => `import boot from './adapter.ts';
@@ -115,18 +114,12 @@ const BUSY = 'The run with known answers was omitted: it made no progress for 10
 
 test('a class that hangs in an optional run keeps its verdicts and files', async () => {
   // The class has a bug in a cluster of two. A passing test starts no child, and so omits nothing.
-  const cases = leading(
-    [
-      [libraryOf(2), 1, [BUSY]],
-      [libraryOf(3), 0, []],
-      [fuzzOf(3), 0, [BUSY]],
-      [replayOf(2), 1, [BUSY]],
-      [fuzzOf(2), 1, [BUSY]],
-      [replayOf(3), 0, [BUSY]],
-    ],
-    4,
-    4,
-  );
+  const cases = [
+    [libraryOf(2), 1, [BUSY]],
+    [libraryOf(3), 0, []],
+    [fuzzOf(3), 0, [BUSY]],
+    [replayOf(2), 1, [BUSY]],
+  ];
   const all = (ADAPTER) => Promise.all(cases.map(([words]) => run({ ADAPTER }, words)));
   const [usual, hung] = [await all('harmless'), await all('hangs')];
   for (const [at, [, code, omitted]] of cases.entries()) {

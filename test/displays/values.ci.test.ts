@@ -199,7 +199,7 @@ test.each(KINDS)('each display shows a change in a %s', async (kind) => {
   );
   await fc.assert(property, {
     seed: 1,
-    numRuns: sized({ check: 3, nightly: 100 }),
+    numRuns: sized(3),
     endOnFailure: true,
   });
 });

@@ -1,15 +1,13 @@
-// @isolated: it waits for processes, which would hold up a batch.
 /** Runs the `sh` blocks of the manual. test/installed/tutorial.ts runs those that need a project. */
-import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { AT_MILESTONE, isJournalWithSeeds, runKilled } from '../kill.ts';
-import { runProgramAlone, type Ended } from '../program.ts';
+import { type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { tierOf } from '../tier.ts';
 import { describeCi } from '../tiered-test.ts';
 import { expectExcerpt } from './excerpt.ts';
 import { commandsIn, PAGES, read } from './pages.ts';
+import { runInFolder } from '../command-in-folder.ts';
 
 const PREFIX = /^(?:npm ci && )?(?:npm run -s raft-sim --|raft-sim) /;
 
@@ -54,7 +52,7 @@ async function follow(page: string): Promise<(Ended | null)[]> {
       await runKilled({ args, cwd, kill: AT_MILESTONE, files, milestone: isJournalWithSeeds });
     }
     const isRunHere = runElsewhere(command) === undefined;
-    const ended = isRunHere ? await runProgramAlone(argumentsOf(command), { cwd }) : null;
+    const ended = isRunHere ? await runInFolder(argumentsOf(command), { cwd }) : null;
     // The manual's commands run in the clone, and print the paths of its sources relative to it.
     outcomes.push(ended && { ...ended, out: ended.out.replaceAll(`${relative(cwd, '.')}/`, '') });
   }
@@ -79,21 +77,13 @@ test('commands that are not run here occur in the file that runs them', () => {
 });
 
 describeCi('commands', () => {
-  const followed = tierOf() === 'nightly' ? pages : ['README.md'];
   const outcomes = new Map<string, (Ended | null)[]>();
 
-  // Pages run concurrently, because they often wait for files or for threads to start.
   beforeAll(async () => {
-    const waiting = [...followed];
-    const next = async () => {
-      for (let page = waiting.shift(); page !== undefined; page = waiting.shift()) {
-        outcomes.set(page, await follow(page));
-      }
-    };
-    await Promise.all(Array.from({ length: availableParallelism() }, next));
-  }, 900_000);
+    for (const page of pages) outcomes.set(page, await follow(page));
+  });
 
-  const documented = followed.flatMap((page) =>
+  const documented = pages.flatMap((page) =>
     commandsOn(page)
       .map(({ command, shown }, i) => [page, command, shown, i] as const)
       .filter(([, command]) => runElsewhere(command) === undefined),

@@ -4,10 +4,11 @@ import { copyFileSync, globSync, readFileSync, symlinkSync, writeFileSync } from
 import { basename, join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { transform } from 'esbuild';
-import { PACKAGE, runProgramAlone } from '../program.ts';
+import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { PAGES, read } from './pages.ts';
-import { ciTest, nightlyTest } from '../tiered-test.ts';
+import { ciTest } from '../tiered-test.ts';
+import { runInFolder } from '../command-in-folder.ts';
 
 interface Manifest {
   readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
@@ -44,11 +45,7 @@ beforeAll(async () => {
   }
 });
 
-/** These shrink a failure, which takes many seconds. */
-const SLOW = new Set(['testing-4']);
-
-ciTest.each(programs.filter(({ name }) => !SLOW.has(name)))('$name', expectOutput);
-nightlyTest.each(programs.filter(({ name }) => SLOW.has(name)))('$name', expectOutput);
+ciTest.each(programs)('$name', expectOutput);
 
 function expectOutput({ name, shown }) {
   const path = join(PACKAGE, `${name}.js`);
@@ -84,13 +81,11 @@ test('every entry has a program', () => {
   expect(named).toEqual(ELSEWHERE);
 });
 
-nightlyTest('the custom invariant of the reference can fail a campaign', async () => {
+ciTest('the custom invariant of the reference can fail a campaign', async () => {
   const cwd = temporaryFolder();
   copyFileSync('examples/programs/few-elections.config.ts', join(cwd, 'raft-sim.config.ts'));
-  expect(await runProgramAlone(['fuzz', '--seeds', '1..20', '--no-shrink'], { cwd })).toMatchObject(
-    {
-      code: 1,
-      out: expect.stringMatching(/Few Elections.*was elected in term/s),
-    },
-  );
+  expect(await runInFolder(['fuzz', '--seeds', '1..20', '--no-shrink'], { cwd })).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/Few Elections.*was elected in term/s),
+  });
 });

@@ -1,38 +1,42 @@
 /**
- * Crosses bad peers with every way to get a verdict, on the built package. cells.json holds each
+ * Crosses bad peers with every way to get a verdict. cells.json holds each
  * cell. A cell may pass only if its runs do not show the fault and it says what it tested.
  */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
+import { run } from '../../index.ts';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading } from '../tier.ts';
 import { COLUMNS } from './commands.ts';
+import { foundSeed } from '../found-seed.ts';
+import { runInFolder } from '../command-in-folder.ts';
 
-/** `recordedWith` is the peer as it was when its failure was saved. A row starts 20 processes. */
-const ALL_ROWS = [
-  { name: 'votesTwice', seed: 9 },
-  { name: 'wrongAnswer', seed: 7 },
-  { name: 'renamedTimer', seed: 9, recordedWith: 'votesTwice' },
-  { name: 'missing', seed: 9, recordedWith: 'votesTwice' },
-  { name: 'inert', seed: 9, recordedWith: 'votesTwice' },
-  { name: 'cannotStart', seed: 1 },
-  { name: 'brokenService', seed: 9 },
-  { name: 'rejectsReads', seed: 4 },
-  { name: 'renamedMessages', seed: 9, recordedWith: 'votesTwice' },
-  { name: 'notAwaited', seed: 9, recordedWith: 'votesTwice' },
+/** `recordedWith` is the peer as it was when its failure was saved. */
+const ROWS = [
+  { name: 'votesTwice' },
+  { name: 'wrongAnswer' },
+  { name: 'renamedTimer', recordedWith: 'votesTwice' },
+  { name: 'missing', recordedWith: 'votesTwice' },
+  { name: 'inert', recordedWith: 'votesTwice' },
+  { name: 'cannotStart' },
+  { name: 'brokenService' },
+  { name: 'rejectsReads' },
+  { name: 'renamedMessages', recordedWith: 'votesTwice' },
+  { name: 'notAwaited', recordedWith: 'votesTwice' },
 ];
-const ROWS = leading(ALL_ROWS, 0, 1);
-/** Jest would fail for the snapshot of a row that this tier does not declare, so this is a plain file. */
+
 const CELLS = JSON.parse(readFileSync('test/entry-points/cells.json', 'utf8'));
 
 const root = temporaryFolder();
 /** The test runners leave files here. */
 const caches = temporaryFolder();
 const write = (path: string, text: string) => writeFileSync(join(root, path), text);
-const MAIN = join(root, 'node_modules/raft-sim/dist/cli/main.js');
+
+/** The seed that shows each recorded mistake. */
+const seeds = {};
 
 function node(args: readonly string[], cwd = root): Promise<{ code: number; output: string }> {
   const env = { PATH: process.env['PATH'], TMPDIR: caches, NO_COLOR: '1' };
@@ -45,8 +49,8 @@ function node(args: readonly string[], cwd = root): Promise<{ code: number; outp
 
 async function raftSim(line: string, cwd = root) {
   let last;
-  for (const words of line.split(' && ')) last = await node([MAIN, ...words.split(' ')], cwd);
-  return last;
+  for (const words of line.split(' && ')) last = await runInFolder(words.split(' '), { cwd });
+  return { code: last.code, output: last.out + last.err };
 }
 
 beforeAll(async () => {
@@ -59,16 +63,20 @@ beforeAll(async () => {
   }
   cpSync('test/entry-points/project', root, { recursive: true });
   write('package.json', '{"type":"module"}');
-  for (const { name, seed, recordedWith } of ROWS) {
+  const peers = await import(join(root, 'peers.js'));
+  for (const { name, recordedWith } of ROWS) {
     write(`${name}.js`, `export { ${name} as default } from './peers.js';`);
     write(`${name}.config.js`, `import peer from './${name}.js';\nexport default { peer };`);
     if (recordedWith !== undefined) continue;
+    const seed = foundSeed(name, 100, (low) => run(peers[name], { seed: low }).violation !== null);
+    seeds[name] = seed;
     const shrunk = await raftSim(`shrink ${seed} --peer ${name}.js --runs 60 -o ${name}.json`);
     if (shrunk.code !== 0) throw new Error(`seed ${seed} of ${name}: ${shrunk.output}`);
   }
 });
 
-async function expectRow({ name, seed, recordedWith = name }): Promise<void> {
+async function expectRow({ name, recordedWith = name }): Promise<void> {
+  const seed = seeds[recordedWith];
   const row = { peer: `${name}.js`, seed, file: `${recordedWith}.json` };
   const cells: Record<string, number | string> = {};
   for (const [column, call] of Object.entries(COLUMNS)) {
@@ -80,8 +88,8 @@ async function expectRow({ name, seed, recordedWith = name }): Promise<void> {
     if (column !== 'ask')
       expect(`${column}\n${output}`).toMatch(/Checks:? +\d+ evaluated|: \d+ of \d+ checks/);
   }
-  const library = await node(['library.js', name, String(seed), row.file]);
-  Object.assign(cells, JSON.parse(library.output));
+  const { outcomesOf } = await import(join(root, 'library.js'));
+  Object.assign(cells, outcomesOf(name, seed, join(root, row.file)));
   for (const [column, outcome] of Object.entries(cells)) {
     // These repeat a run that is known to fail.
     if (!/^(fuzz|replay|bisect|save|merge|simulate|expectSafe|toBeSafe)/.test(column)) continue;
@@ -110,7 +118,7 @@ const SUMMARIES = {
   vitest: new RegExp(`Tests +${ROWS.length} failed \\| 1 passed`),
 };
 
-const TRIED_RUNNERS = leading(Object.keys(RUNNERS), 1, 1);
+const TRIED_RUNNERS = leading(Object.keys(RUNNERS), 0, 1);
 
 test.each(TRIED_RUNNERS)('a saved test passes under %s only after a fix', async (runner) => {
   const folder = join(root, runner);

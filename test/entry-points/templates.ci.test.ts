@@ -7,22 +7,25 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
-import { BUGS, edited } from '../../bench/report-time-bugs.ts';
+import { BUGS, edited } from '../../bench/template-bugs.ts';
 import { Editor } from '../../cli/servers/dap/testing.ts';
 import { createProgram } from '../../cli/testing.ts';
 import { allExports } from '../../record/exports/index.ts';
 import { run } from '../command-line.ts';
-import { MAIN, runProgramAlone } from '../program.ts';
+import { MAIN } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { leading } from '../tier.ts';
 import { writeFiles } from '../write-files.ts';
+import { runInFolder } from '../command-in-folder.ts';
+import { foundSeed } from '../found-seed.ts';
 
-/** Both projects vote twice, which the first seed shows. The second elects a leader and replicates. */
-const [FAILING, PASSING] = [8, 2];
+/** Both projects vote twice. In a command, these stand for a seed that shows it, and for one that passes. */
+const [FAILING, PASSING] = ['FAILING', 'PASSING'];
+let seeds = {};
+const withSeeds = (words: string) => words.replaceAll(/FAILING|PASSING/g, (name) => seeds[name]);
 
 const USES = /\badaptive-5\b/;
 
-const raftSim = (cwd: string, words: string) => runProgramAlone(words.split(' '), { cwd });
+const raftSim = (cwd: string, words: string) => runInFolder(withSeeds(words).split(' '), { cwd });
 
 /** A row whose last command ends with `code` and prints `shows`. Those before `&&` write its files. */
 function row(line: string, code: number, shows = USES) {
@@ -48,7 +51,7 @@ function exportRow(format: string) {
 const FUZZ = `fuzz --seeds ${FAILING} --jobs 1 --no-shrink`;
 const SHRINK = `shrink ${FAILING} --runs 20 -o shrunk.json`;
 
-/** The first word of a key is its command. Each push runs the first four rows. */
+/** The first word of a key is its command. */
 const ROWS = {
   async search(cwd: string, template: string) {
     const { code, out, err } = await raftSim(cwd, 'search --servers 2');
@@ -71,7 +74,7 @@ const ROWS = {
   diff: row(`diff ${FAILING} adaptive-5:${FAILING}`, 0),
   async dap(cwd: string) {
     const editor = new Editor([MAIN]);
-    await editor.open({ run: `${FAILING}`, config: join(cwd, 'raft-sim.config.ts') });
+    await editor.open({ run: withSeeds(FAILING), config: join(cwd, 'raft-sim.config.ts') });
     expect(await editor.close()).toBe(0);
     expect(JSON.stringify(editor.messages)).toMatch(USES);
   },
@@ -79,7 +82,7 @@ const ROWS = {
     const client = new Client({ name: 'script', version: '1' });
     const command = process.execPath;
     await client.connect(new StdioClientTransport({ command, args: [MAIN, 'mcp'], cwd }));
-    const answer = await client.callTool({ name: 'open', arguments: { run: `${FAILING}` } });
+    const answer = await client.callTool({ name: 'open', arguments: { run: withSeeds(FAILING) } });
     await client.close();
     expect(answer).toMatchObject({ content: [{ text: expect.stringMatching(USES) }] });
   },
@@ -112,7 +115,15 @@ describe.each(['pure', 'class'])('init %s', (template) => {
       const { edits } = BUGS.find(({ name }) => name === 'class/safety/vote-twice')!;
       writeFiles(cwd, { 'raft.ts': edited(readFileSync(join(cwd, 'raft.ts'), 'utf8'), edits) });
     }
+    const seedThat = (name, shown) =>
+      foundSeed(`${template}: ${name}`, 100, async (seed) =>
+        shown.test((await raftSim(cwd, `replay ${seed}`)).out),
+      );
+    seeds = {
+      FAILING: await seedThat('two votes', /VIOLATION of Vote Once/),
+      PASSING: await seedThat('a pass', /PASS/),
+    };
   });
 
-  test.each(leading(Object.keys(ROWS), 0, 4))('%s', (key) => expectRow(key));
+  test.each(Object.keys(ROWS))('%s', (key) => expectRow(key));
 });

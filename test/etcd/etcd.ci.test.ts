@@ -1,11 +1,10 @@
-// @isolated: it starts processes.
 /**
  * etcd/raft under the simulator: its bugs, the absence of other alarms, and conformance.
  * ../go-libraries/tools.ts selects the version, 3.7.0 or Debian's 3.4.23.
  */
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeAll, expect, jest } from '@jest/globals';
+import { beforeAll, expect } from '@jest/globals';
 import { readKnownFailures } from '../../campaign/failures/known.ts';
 import { replay } from '../../campaign/failures/replay.ts';
 import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
@@ -30,15 +29,13 @@ import {
   goPackage,
   goProject,
   IS_DEBIAN,
-  nightlyEtcdTest,
   projectWithFork,
   writeFork,
 } from '../go-libraries/tools.ts';
-import { runProgramAlone } from '../program.ts';
+import { foundBy } from '../found-seed.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { sized } from '../tier.ts';
-
-jest.setTimeout(3_600_000);
+import { runInFolder } from '../command-in-folder.ts';
 
 const BUGS = resolve('examples/etcd/bugs');
 let directory: string;
@@ -215,7 +212,7 @@ if (!IS_DEBIAN) {
 }
 
 /** Fuzzes the library in `library` as the generated workflow does. */
-function fuzzKnown(library: string, lastSeed: number): ReturnType<typeof runProgramAlone> {
+function fuzzKnown(library: string, first: number, last: number): ReturnType<typeof runInFolder> {
   const { HOME, GOPATH } = process.env;
   const file = join(directory, 'peer.ts');
   const options = JSON.stringify({ directory: library, env: { HOME, GOPATH } });
@@ -223,12 +220,12 @@ function fuzzKnown(library: string, lastSeed: number): ReturnType<typeof runProg
     file,
     `import { etcdPeer } from 'raft-sim/host';\nexport default etcdPeer(${options});`,
   );
-  const args = ['fuzz', '--peer', file, '--seeds', `1..${lastSeed}`, '--known', BUGS];
-  return runProgramAlone([...args, '--no-shrink'], { cwd: directory });
+  const args = ['fuzz', '--peer', file, '--seeds', `${first}..${last}`, '--known', BUGS];
+  return runInFolder([...args, '--no-shrink'], { cwd: directory });
 }
 
 etcdTest('a campaign raises no other alarm, and names the known bugs that it meets', async () => {
-  const { code, out, err } = await fuzzKnown(directory, sized({ check: 30, nightly: 5_000 }));
+  const { code, out, err } = await fuzzKnown(directory, 1, sized(30));
   expect(out + err).toContain('Verdict    PASS');
   expect(out).toMatch(
     IS_DEBIAN ? /Known +[1-9].* auto-leave-twice/ : /Known +[1-9].* zero-message-size/,
@@ -241,7 +238,7 @@ etcdTest('deferring quiet inputs changes no run', () => {
     withClients(etcdPeer({ directory, deferInputs })),
   );
   const scenario = { ...scenarioNamed(DEFAULT_SCENARIO)!, peer: peers[0]! };
-  for (let seed = 1n; seed <= sized({ check: 6, nightly: 1_000 }); seed++) {
+  for (let seed = 1n; seed <= sized(6); seed++) {
     const { schedule } = generateRun(scenario, defaultSizes(scenario), seed);
     const [deferred, direct] = peers.map((peer) => runSchedule(peer, schedule).hash);
     expect([seed, deferred]).toEqual([seed, direct]);
@@ -254,7 +251,7 @@ const DEVIATIONS = {
   'no more messages are sent ahead than the configuration allows': 'an empty MsgApp is not limited',
 };
 
-nightlyEtcdTest('the conformance facts hold, apart from the deviations', () => {
+etcdTest('the conformance facts hold, apart from the deviations', () => {
   // With `sendFailed` the facts would use connections, on which some cannot be staged.
   const peer: Peer = { ...etcd(), inputs: ['read', 'reconfigure', 'transfer'] };
   const facts = conformanceCases(peer, { deviations: DEVIATIONS }).filter(
@@ -338,7 +335,7 @@ function moduleWithFork(text: string, replacement: string): string {
   return app;
 }
 
-nightlyEtcdTest('the fork that a module selects is the one that runs', () => {
+etcdTest('the fork that a module selects is the one that runs', () => {
   // In this fork a server votes for every candidate.
   const app = moduleWithFork('canVote := r.Vote', 'canVote := true || r.Vote');
   const manifest = readFileSync(join(app, 'go.mod'), 'utf8');
@@ -349,7 +346,7 @@ nightlyEtcdTest('the fork that a module selects is the one that runs', () => {
   expect(readFileSync(join(app, 'go.mod'), 'utf8')).toBe(manifest);
 });
 
-nightlyEtcdTest.each([
+etcdTest.each([
   [
     'a stale read',
     'if !r.committedEntryInCurrentTerm() {\n\t\t\tr.pending',
@@ -362,12 +359,18 @@ nightlyEtcdTest.each([
     '',
     /Requests Without Faults/,
   ],
-])('the known bugs do not hide %s of a fork', async (_, text, replacement, check) => {
-  const { code, out } = await fuzzKnown(moduleWithFork(text, replacement), 1_000);
+])('the known bugs do not hide %s of a fork', async (name, text, replacement, check) => {
+  const fork = moduleWithFork(text, replacement);
+  const { code, out } = await foundBy(`${name} in ${ETCD}`, 1_000, async (first, last) => {
+    const ended = await fuzzKnown(fork, first, last);
+    // The run without faults has no seed of its own.
+    const seed = Number(/VIOLATION of .* adaptive-5:(\d+)/.exec(ended.out)?.[1] ?? first);
+    return ended.code === 0 ? null : { ...ended, seed };
+  });
   expect([code, /VIOLATION of .*/.exec(out)?.[0]]).toEqual([1, expect.stringMatching(check)]);
 });
 
-nightlyEtcdTest('a fork that acts on a deferred tick fails, and runs without deferral', () => {
+etcdTest('a fork that acts on a deferred tick fails, and runs without deferral', () => {
   const app = moduleWithFork('>= r.randomizedElectionTimeout', '>= 2');
   const elect = (deferInputs: boolean): string => {
     const cluster = new Cluster(etcdPeer({ directory: app, deferInputs }));

@@ -1,23 +1,20 @@
-// @isolated: it waits for Go.
 /** The glue of examples/etcd-node, with the steps of a Ready in other orders; see testing/orders.go. */
-import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
-import { drawSeed } from '../../host/class/testing.ts';
-import { goroutinePeer } from '../../host/index.ts';
-import { runSchedule } from '../../sim/run.ts';
+import { beforeAll, expect, test } from '@jest/globals';
 import { etcdTest, IS_DEBIAN } from '../go-libraries/tools.ts';
-import { firstFailure } from '../hashicorp/first-failure.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
+import { Cluster } from '../../api/cluster/index.ts';
+import { editedLoop } from './edited-loop.ts';
+import { firstFailure, foundFailure } from '../hashicorp/first-failure.ts';
 import { sized } from '../tier.ts';
 
-jest.setTimeout(3_600_000);
-
 const EDITS = [
-  [/\/\/ A message may promise.*?Advance\(\)/s, 's.handle(order(), ready)'],
-  [/type Server struct \{/, '$&\nsteps'],
-  [/if isCommand && s\.applied.*?\}/s, 's.isCommand = isCommand'],
+  ['server.go', /\/\/ A message may promise.*?Advance\(\)/s, 's.handle(order(), ready)'],
+  ['server.go', /type Server struct \{/, '$&\nsteps'],
+  ['server.go', /if isCommand && s\.applied.*?\}/s, 's.isCommand = isCommand'],
+  // This lets a twin lack a repair of the glue.
+  ['_raftsim.go', 'state.Term < lastTerm', '$& && !sim.Bool("unrepaired")'],
 ];
+
+const ADDED = 'func order() string { return sim.String("order") }\n';
 
 const WRITES = 'saveSnapshot saveEntries saveHardState';
 
@@ -48,60 +45,47 @@ const WRONG = [
   ['applyUncommitted save remember send compact advance', 'Commit Before Apply'],
 ];
 
-function buildLoop() {
-  const project = temporaryFolder();
-  cpSync('examples/etcd-node', project, { recursive: true });
-  cpSync('test/etcd/testing/orders.go', join(project, 'orders.go'));
-  const [server, application] = ['server.go', '_raftsim.go'].map((name) => join(project, name));
-  const edited = EDITS.reduce(
-    (text, [old, now]) => {
-      expect(text).toMatch(old);
-      return text.replace(old, now);
-    },
-    readFileSync(server, 'utf8'),
-  );
-  writeFileSync(server, edited);
-  appendFileSync(application, 'func order() string { return sim.String("order") }\n');
-  const host = {
-    ...jest.requireActual('../../host/index.ts'),
-    goroutinePeer: (options) => goroutinePeer({ ...options, application }),
-  };
-  jest.doMock('raft-sim/host', () => host, { virtual: true });
-  return jest.requireActual('../../examples/etcd-node/peer.ts').default;
-}
-
 let built;
 
-function peerWith(order) {
-  built ??= buildLoop();
-  return { ...built, options: { ...built.options, order: { default: order } } };
+function peerWith(order, isUnrepaired = false) {
+  const options = {
+    ...built.options,
+    order: { default: order },
+    unrepaired: { default: isUnrepaired },
+  };
+  return { ...built, options };
 }
-
-const violationOf = (order, seeds) => firstFailure(peerWith(order), seeds).failure?.violation;
 
 // An application needs a Go module.
 if (IS_DEBIAN) test.todo('the orders of a Ready loop on etcd/raft 3.4');
 else {
-  etcdTest.each(ALLOWED)('a loop may use this order: %s', (_, order) => {
-    expect(violationOf(order, sized({ check: 5, nightly: 500 }))).toBeUndefined();
+  beforeAll(async () => {
+    if (etcdTest !== test.skip)
+      built = await editedLoop(EDITS, ADDED, { 'orders.go': 'test/etcd/testing/orders.go' });
   });
 
-  etcdTest.each([
-    ['crashes between its first entry and its first term', "that of etcd's server", 521, 3],
-    ['compacts while a snapshot arrives', 'apply before the write', 19, 7],
-    ['receives a snapshot before it has saved a commit', 'no write unless MustSync', 61, 3],
-    ['applies before the library has noted its Ready', 'no write unless MustSync', 40, 5],
-  ])('a server passes if it %s', (_, name, seed, servers) => {
-    const { peer, schedule } = drawSeed(
-      peerWith(new Map(ALLOWED).get(name)),
-      seed,
-      'adaptive-5',
-      servers,
-    );
-    expect(runSchedule(peer, schedule).violation).toBeNull();
+  etcdTest.each(ALLOWED)('a loop may use this order: %s', (_, order) => {
+    expect(firstFailure(peerWith(order), sized(3)).failure?.violation).toBeUndefined();
+  });
+
+  etcdTest('a server passes if it crashes between its first entry and its first term', () => {
+    const script = (isUnrepaired) => () => {
+      const cluster = new Cluster(peerWith(ALLOWED[0][1], isUnrepaired));
+      cluster.hold(({ to }) => to === 3);
+      cluster.elect(1);
+      cluster.stall(3);
+      cluster.deliver(cluster.messages().find(({ to, kind }) => to === 3 && kind === 'MsgApp'));
+      cluster.crash(3, { writes: 1, torn: null });
+      cluster.restart(3);
+      // The pre-vote of the first election is still on its way.
+      cluster.deliver(cluster.messages().find(({ to, kind }) => to === 3 && kind === 'MsgPreVote'));
+      cluster.settle();
+    };
+    expect(script(true)).toThrow(/term should be set/);
+    expect(script(false)).not.toThrow();
   });
 
   etcdTest.each(WRONG)('the order "%s" violates %s', (order, property) => {
-    expect(violationOf(order, 100)?.property).toBe(property);
+    expect(foundFailure(order, 100, peerWith(order)).violation.property).toBe(property);
   });
 }

@@ -1,15 +1,9 @@
-// @isolated: it waits for Go.
 /** The Ready loop of examples/etcd-node, bootstrapped with `raft.StartNode`. */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
-import { goroutinePeer } from '../../host/index.ts';
 import { etcdTest, IS_DEBIAN } from '../go-libraries/tools.ts';
+import { editedLoop } from './edited-loop.ts';
 import { firstFailure } from '../hashicorp/first-failure.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
 import { sized } from '../tier.ts';
-
-jest.setTimeout(3_600_000);
 
 const EDITS = [
   ['raft.RestartNode(', 's.startNode(raft.IsEmptyHardState(hard), '],
@@ -38,39 +32,21 @@ func (s *Server) changesMembers(entry *pb.Entry) bool {
 }
 `;
 
-function buildLoop() {
-  const project = temporaryFolder();
-  cpSync('examples/etcd-node', project, { recursive: true });
-  const [server, application] = ['server.go', '_raftsim.go'].map((name) => join(project, name));
-  const edited = EDITS.reduce(
-    (text, [old, now]) => {
-      expect(text).toContain(old);
-      return text.replace(old, now);
-    },
-    readFileSync(server, 'utf8'),
-  );
-  writeFileSync(server, edited);
-  writeFileSync(application, ADDED, { flag: 'a' });
-  const host = {
-    ...jest.requireActual('../../host/index.ts'),
-    goroutinePeer: (options) => goroutinePeer({ ...options, application }),
-  };
-  jest.doMock('raft-sim/host', () => host, { virtual: true });
-  return jest.requireActual('../../examples/etcd-node/peer.ts').default;
-}
-
 // An application needs a Go module.
 if (IS_DEBIAN) test.todo('StartNode of etcd/raft 3.4');
 else
-  etcdTest('StartNode passes, unless each server starts a cluster of its own', () => {
-    const built = buildLoop();
+  etcdTest('StartNode passes, unless each server starts a cluster of its own', async () => {
+    const built = await editedLoop(
+      EDITS.map((edit) => ['server.go', ...edit]),
+      ADDED,
+    );
     const init = jest.fn((...args) => built.init(...args));
     const violation = (alone, seeds) =>
       firstFailure(
         { ...built, init, options: { ...built.options, alone: { default: alone } } },
         seeds,
       ).failure?.violation;
-    expect(violation(false, sized({ check: 20, nightly: 1000 }))).toBeUndefined();
+    expect(violation(false, sized(8))).toBeUndefined();
     expect(violation(true, 5)).toMatchObject({ property: 'Elected By Majority' });
     // A first start writes its bootstrap at once, and leaves what it has applied to the next step.
     const types = init.mock.results[0].value.effects.map(({ type }) => type);

@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { FREEDOMS } from '../../contract/freedoms.ts';
 import { run, shrink } from '../../index.ts';
+import { Recording } from '../../record/recording.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
-import { firstAlarm, searchAlarm } from '../first-alarm.ts';
+import { foundAlarm } from '../first-alarm.ts';
 import {
   editedClass,
   flushingClass,
@@ -14,19 +15,9 @@ import {
   OVERTAKEN,
   rewinding,
 } from './mistakes.ts';
+import { foundRun, foundSchedule } from '../found-seed.ts';
 
-/** These mistakes need many runs, so a failing seed is tried before the others. */
-const KNOWN_SEEDS = {
-  'Acknowledges an entry that was replaced meanwhile': 202,
-  'Allows a read at too low an index': 43,
-  'Appends after it was deposed': 9,
-  'Compares entries by identity': 18,
-  'Counts the entries of a later write': 41,
-  'Passes on an outdated snapshot': 16,
-  'Takes a rejected write for durable': 32,
-  'Waits for one particular token': 20,
-};
-const search = (peer, name) => searchAlarm(peer, KNOWN_SEEDS[name] ?? 1, 300);
+const search = (peer, name) => foundAlarm(name, 300, peer);
 const checkOf = (alarm) => alarm?.what.split(':')[0];
 
 test('each row of the table has a mistake here, or is not modelled', () => {
@@ -55,8 +46,12 @@ test.each(Object.entries(NEEDING_FREEDOMS))(
 
 test('shrinking drops the freedoms that a failure does not need', () => {
   const peer = NEEDING_FREEDOMS['Applies the rest again'][0]();
-  const { schedule } = run(peer, { seed: 8 });
-  expect(schedule.config.freedoms).toContain('single-writes');
+  const { schedule } = foundRun(
+    'a failure with a needless freedom',
+    100,
+    (seed) => run(peer, { seed }),
+    (each) => each.violation !== null && each.schedule.config.freedoms.includes('single-writes'),
+  );
   const { best } = shrink(peer, schedule, 2_000);
   expect(best.schedule.config.freedoms).toEqual(['lagging-applies']);
   expect(best.violation.notes.map(({ code }) => code)).toEqual(['lagging-applies']);
@@ -77,15 +72,23 @@ test.each(Object.entries(OVERTAKEN))('%s: the class fails', async (name, [edits,
 
 test('a class whose writes wait for a timer reaches the bug in its rare snapshot', async () => {
   const peer = await flushingClass(2, ['this.log = agrees ?', 'this.log = false ?']);
-  expect(checkOf(firstAlarm(peer, 1, 80))).toBe('Effect Consistency');
+  expect(checkOf(foundAlarm('a rare snapshot', 400, peer))).toBe('Effect Consistency');
 });
 
 test('a deposed leader may commit on a late reply, and compact in the same step', async () => {
   const peer = await editedClass([['!reply || this.leadership !== leadership', '!reply']]);
-  const { verdict, schedule } = run(peer, { seed: 580_623_791 });
-  const unclaimed = runSchedule(
-    { ...peer, claims: undefined },
-    toDecisions(peer, schedule).schedule,
-  );
+  const compactsOnReply = (each) => {
+    const recording = new Recording(peer, each, { strict: false });
+    return recording.events.some(
+      ({ number, node, happened, effects }) =>
+        happened?.envelope?.match > 0 &&
+        recording.viewAt(node, number).role !== 'leader' &&
+        effects.some(({ type }) => type === 'saveSnapshot'),
+    );
+  };
+  const draw = (seed) => toDecisions(peer, run(peer, { seed }).schedule).schedule;
+  const schedule = foundSchedule('a late commit with a snapshot', 5_000, draw, compactsOnReply);
+  const { verdict } = runSchedule(peer, schedule);
+  const unclaimed = runSchedule({ ...peer, claims: undefined }, schedule);
   expect([verdict, unclaimed.verdict]).toEqual(['pass', 'pass']);
 });

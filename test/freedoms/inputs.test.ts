@@ -8,6 +8,7 @@ import { recordSteps } from '../../record/counterexample/record.ts';
 import { describeStep } from '../../record/format/steps.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { peerOf } from '../generated-peers/choices.ts';
+import { foundRun } from '../found-seed.ts';
 
 const node = 1;
 const [persist, apply, snapshot] = ['persist', 'apply', 'snapshot'].map((name) => ({
@@ -84,7 +85,9 @@ test('a requested snapshot is never late', () => {
       effects,
     };
   };
-  const { schedule } = run({ ...peer, step }, { seed: 'adaptive-5:7' });
-  expect(schedule.config.freedoms).toContain('late-snapshots');
+  const runOf = (seed) => (lags.clear(), run({ ...peer, step }, { seed }));
+  const shows = ({ schedule }) =>
+    schedule.config.freedoms.includes('late-snapshots') && lags.size > 0;
+  foundRun('a requested snapshot in a run with late ones', 100, runOf, shows);
   expect([...lags]).toEqual([0]);
 });

@@ -14,8 +14,8 @@ import { sized } from '../tier.ts';
 import { anyClass, hostClass, PLAIN } from './choices.ts';
 import { COMPACTS_QUEUED, hostWithheld, WITHHELD_RUN } from './withheld.ts';
 
-const CLASSES = sized({ check: 8, nightly: 150 });
-const SEEDS = sized({ check: 2, nightly: 30 });
+const CLASSES = sized(8);
+const SEEDS = sized(2);
 
 /** Its memory gets ahead of a queue that waits for a timer. */
 const QUEUED = { ...PLAIN, order: 'write-behind', queue: 'timer', followerCommits: 'at-once' };
@@ -36,7 +36,7 @@ test('a correct class passes, and gives no wrong answer', async () => {
     }),
     { seed: 1, numRuns: CLASSES },
   );
-}, 3_600_000);
+});
 
 test.each([
   ['vote-unsaved', 'Effect Ordering: unsaved-vote'],

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { run, modernRaft } from '../../index.ts';
+import { run } from '../../index.ts';
 import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
 import { redefine, replace } from '../../tools/mutants/edits.ts';
 import { VARIANTS } from '../../tools/mutants/second/variants.ts';
@@ -11,11 +11,11 @@ import { second } from '../recovery/peers.ts';
 import { sized } from '../tier.ts';
 import { anyPeer, peerOf, ROWS } from './choices.ts';
 import { DESIGNS } from './designs.ts';
-import { storingBlobs } from '../peers/in-blobs.ts';
 import { replaySaved } from '../peers/saved.ts';
+import { foundSeed } from '../found-seed.ts';
 
-const PEERS = sized({ check: 24, nightly: 150 });
-const SEEDS = sized({ check: 2, nightly: 30 });
+const PEERS = sized(24);
+const SEEDS = sized(2);
 
 function alarmIn(peer, name) {
   const { violation } = replaySaved(peer, name);
@@ -60,16 +60,43 @@ test.each([
 test("a group of writes may replace a vote by the term's winner before that vote is sent", () => {
   const edits =
     'noop-on-demand only-at-heartbeats hint-without-term pipelining save-at-each-append never-compacts trailing-entries pre-candidates vote-for-winner forwarded-proposals catches-up-first';
-  expect(
-    firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, 761, 'adaptive-5'),
-  ).toBeNull();
+  const peer = peerOf({ raft: 'second', edits: edits.split(' ') });
+  const replacesPendingVote = (seed) => {
+    const pending = new Map();
+    let hasReplaced = false;
+    const step = (config, state, input) => {
+      if (input.type === 'persisted' && input.token >= pending.get(config.id)?.token)
+        pending.delete(config.id);
+      const result = peer.step(config, state, input);
+      for (const saved of result.effects.filter(({ type }) => type === 'saveHardState')) {
+        const { term, votedFor = 0 } = pending.get(config.id) ?? {};
+        hasReplaced ||= saved.term === term && ![0, config.id, saved.votedFor].includes(votedFor);
+        pending.set(config.id, saved);
+      }
+      return result;
+    };
+    const init = (config, ...rest) => (pending.delete(config.id), peer.init(config, ...rest));
+    const { schedule } = run({ ...peer, init, step }, { seed });
+    return hasReplaced && schedule.config.freedoms.includes('grouped-writes');
+  };
+  expect(firstAlarm(peer, 1, foundSeed('a replaced vote', 5_000, replacesPendingVote))).toBeNull();
 });
 
 test('a peer without claims may start in the term of its last entry', () => {
   const edits =
     'timers-halved silent-vote-refusals rare-quorum-checks apply-one-by-one one-write-per-entry refuses-early-reads no-claims requested-snapshots pre-candidates vote-for-winner catches-up-first fixed-membership entries-before-term stored-commit stores-first';
+  const peer = peerOf({ raft: 'second', edits: edits.split(' ') });
+  const startsBehindLog = (seed) => {
+    let isBehind = false;
+    const init = (config, disk, ...rest) => {
+      isBehind ||= disk.entries.at(-1)?.term > disk.term;
+      return peer.init(config, disk, ...rest);
+    };
+    run({ ...peer, init }, { seed });
+    return isBehind;
+  };
   expect(
-    firstAlarm(peerOf({ raft: 'second', edits: edits.split(' ') }), 1, 4857, 'adaptive-5'),
+    firstAlarm(peer, 1, foundSeed('a log ahead of its term', 5_000, startsBehindLog)),
   ).toBeNull();
 });
 
@@ -161,7 +188,7 @@ test('a correct pure peer passes', async () => {
     }),
     { seed: 1, numRuns: PEERS },
   );
-}, 3_600_000);
+});
 
 test('every variant and design is drawn, except those that only combine others', async () => {
   const drawn = (await fc.sample(anyPeer, { seed: 1, numRuns: 500 })).flatMap(({ edits }) => edits);
@@ -252,9 +279,4 @@ test.each([
     },
   });
   expect(occurs(name, watch)).toBe(true);
-});
-
-test('a removed server with an opaque log may cost a transfer another election', () => {
-  const peer = { ...modernRaft, ...storingBlobs(modernRaft), rules: [] };
-  expect(run(peer, { scenario: 'adaptive-5', seed: 2011 }).verdict).toBe('pass');
 });

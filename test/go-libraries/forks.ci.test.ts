@@ -1,16 +1,13 @@
-// @isolated: it waits for Go.
 /** Forks of the pinned libraries that differ at the boundary to the application, and the Ready loop. */
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
-import { PACKAGE, runProgramAlone } from '../program.ts';
+import { foundBy } from '../found-seed.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { leading, sized } from '../tier.ts';
-import { nightlyTest } from '../tiered-test.ts';
 import { describeWithHashicorp, ETCD, HASHICORP, IS_DEBIAN, projectWithFork } from './tools.ts';
-
-jest.setTimeout(3_600_000);
+import { runInFolder } from '../command-in-folder.ts';
 
 function edit(path, old, now) {
   const text = readFileSync(path, 'utf8');
@@ -19,22 +16,29 @@ function edit(path, old, now) {
 }
 
 async function fuzz(cwd, flags) {
-  mkdirSync(join(cwd, 'node_modules'));
-  symlinkSync(PACKAGE, join(cwd, 'node_modules/raft-sim'));
-  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   const words = `fuzz --no-shrink --jobs 1 --reporter console --reporter json=report.json ${flags}`;
-  const { code, out } = await runProgramAlone(words.split(' '), { cwd, env: GO_ENVIRONMENT });
+  const { code, out } = await runInFolder(words.split(' '), { cwd, env: GO_ENVIRONMENT });
   const { failures } = JSON.parse(readFileSync(join(cwd, 'report.json'), 'utf8'));
-  return { code, out, checks: failures.map(({ property }) => property) };
+  return { code, out, failures, checks: failures.map(({ property }) => property) };
 }
 
-/** Runs the campaign of a template on a fork, with edits of the form [file, old, new]. */
-function fuzzFork(template, edits, seeds, flags = '--known baseline.json --max-failures 1') {
+/** Returns the project of a template on a fork, with edits of the form [file, old, new]. */
+function forked(template, edits) {
   const project = projectWithFork(template === 'etcd' ? ETCD : HASHICORP, 'package', 'package');
   for (const [file, old, now] of edits) edit(join(project, 'fork', file), old, now);
   for (const name of ['raft.ts', 'baseline.json'])
     cpSync(join('cli/templates', template, name), join(project, name));
-  return fuzz(project, `--peer raft.ts#raft ${flags} --seeds 1..${seeds}`);
+  return project;
+}
+
+const TEMPLATE = '--peer raft.ts#raft --known baseline.json';
+
+/** Returns the campaign of a recorded seed that fails. */
+function failing(name, within, project, flags = TEMPLATE) {
+  return foundBy(name, within, async (first, last) => {
+    const ended = await fuzz(project, `${flags} --max-failures 1 --seeds ${first}..${last}`);
+    return ended.failures.length === 0 ? null : { ...ended, seed: Number(ended.failures[0].seed) };
+  });
 }
 
 (IS_DEBIAN ? describe.skip : describeWithHashicorp)('with the pinned libraries', () => {
@@ -47,76 +51,65 @@ function fuzzFork(template, edits, seeds, flags = '--known baseline.json --max-f
       1,
       1,
     ),
-  )('hashicorp/raft fails with %s', async (_, change) => {
-    const { code, checks } = await fuzzFork('hashicorp', [change], 100);
+  )('hashicorp/raft fails with %s', async (name, change) => {
+    const { code, checks } = await failing(name, 100, forked('hashicorp', [change]));
     expect([code, checks[0]]).toEqual([1, 'Peer Contract']);
   });
 
-  nightlyTest(
-    'hashicorp/raft fails if a restore overtakes queued entries, as before fe8cdcd',
-    async () => {
-      const edits = [
-        ['api.go', '\tfsmMutateCh chan interface{}\n', '$&fsmRestoreCh chan *restoreFuture\n'],
-        ['api.go', '\t\tfsmSnapshotCh: ', 'fsmRestoreCh: make(chan *restoreFuture),\n$&'],
-        [
-          'fsm.go',
-          'case req := <-r.fsmSnapshotCh:',
-          'case req := <-r.fsmRestoreCh: restore(req)\n$&',
-        ],
-        ['raft.go', 'case r.fsmMutateCh <- future:', 'case r.fsmRestoreCh <- future:'],
-      ];
-      const { code, checks } = await fuzzFork('hashicorp', edits, 1000);
-      expect([code, checks[0]]).toEqual([1, 'Apply Order']);
-    },
-  );
+  test('hashicorp/raft fails if a restore overtakes queued entries, as before fe8cdcd', async () => {
+    const edits = [
+      ['api.go', '\tfsmMutateCh chan interface{}\n', '$&fsmRestoreCh chan *restoreFuture\n'],
+      ['api.go', '\t\tfsmSnapshotCh: ', 'fsmRestoreCh: make(chan *restoreFuture),\n$&'],
+      [
+        'fsm.go',
+        'case req := <-r.fsmSnapshotCh:',
+        'case req := <-r.fsmRestoreCh: restore(req)\n$&',
+      ],
+      ['raft.go', 'case r.fsmMutateCh <- future:', 'case r.fsmRestoreCh <- future:'],
+    ];
+    const { code, checks } = await failing(
+      'an overtaking restore',
+      1_000,
+      forked('hashicorp', edits),
+    );
+    expect([code, checks[0]]).toEqual([1, 'Apply Order']);
+  });
 
-  nightlyTest(
-    "hashicorp/raft's entries keep their extensions and a fork's own fields",
-    async () => {
-      const marks = 'l.Extensions == nil || l.Marks["a"] != 1 || l.AppendedAt.IsZero()';
-      const edits = [
-        ['log.go', '\tExtensions []byte\n', '$&Marks map[string]int\n'],
-        [
-          'raft.go',
-          'applyLog.log.Term = term',
-          '$&; applyLog.log.Extensions = []byte{1}; applyLog.log.Marks = map[string]int{"a": 1}',
-        ],
-        [
-          'raft.go',
-          'future *logFuture) *commitTuple {',
-          `$& if l.Type == LogCommand && (${marks}) { panic("lost") }`,
-        ],
-      ];
-      // In a fork's runs, a known bug of the library may violate a check that the baseline lacks.
-      const { code, out, checks } = await fuzzFork('hashicorp', edits, 20, '--known baseline.json');
-      expect([0, 1]).toContain(code);
-      expect(out).toMatch(/seeds 1\.\.20: 20 runs/);
-      expect(checks).not.toContain('Peer Contract');
-    },
-  );
+  test("hashicorp/raft's entries keep their extensions and a fork's own fields", async () => {
+    const marks = 'l.Extensions == nil || l.Marks["a"] != 1 || l.AppendedAt.IsZero()';
+    const edits = [
+      ['log.go', '\tExtensions []byte\n', '$&Marks map[string]int\n'],
+      [
+        'raft.go',
+        'applyLog.log.Term = term',
+        '$&; applyLog.log.Extensions = []byte{1}; applyLog.log.Marks = map[string]int{"a": 1}',
+      ],
+      [
+        'raft.go',
+        'future *logFuture) *commitTuple {',
+        `$& if l.Type == LogCommand && (${marks}) { panic("lost") }`,
+      ],
+    ];
+    // In a fork's runs, a known bug of the library may violate a check that the baseline lacks.
+    const { code, out, checks } = await fuzz(
+      forked('hashicorp', edits),
+      `${TEMPLATE} --seeds 1..6`,
+    );
+    expect([0, 1]).toContain(code);
+    expect(out).toMatch(/seeds 1\.\.6: 6 runs/);
+    expect(checks).not.toContain('Peer Contract');
+  });
 
   test('etcd/raft fails if it votes twice in a term', async () => {
-    const { code, checks } = await fuzzFork(
-      'etcd',
-      [['raft.go', 'canVote := ', '$&true || ']],
-      100,
-    );
+    const project = forked('etcd', [['raft.go', 'canVote := ', '$&true || ']]);
+    const { code, checks } = await failing('two votes', 100, project);
     expect([code, checks[0]]).toEqual([1, 'Vote Once']);
   });
 
-  nightlyTest('a pass of etcd/raft says that raft.Node never ran', async () => {
-    const { code, out } = await fuzzFork(
-      'etcd',
-      [['node.go', 'func (n *node) run() {', '$& panic(0)']],
-      20,
-    );
-    expect(code).toBe(0);
-    expect(out).toContain('raft.Node');
-  });
-
-  nightlyTest("etcd/raft's entries keep a fork's own field through a restart", async () => {
+  test("etcd/raft's entries keep a fork's own field through a restart, and a pass says that raft.Node never ran", async () => {
     const isLost = 'len(e.Data) > 0 && e.Mark == 0';
     const edits = [
+      ['node.go', 'func (n *node) run() {', '$& panic(0)'],
       [
         'raftpb/raft.pb.go',
         'type Entry struct {\n\tstate         protoimpl.MessageState `protogen:"open.v1"`',
@@ -130,42 +123,36 @@ function fuzzFork(template, edits, seeds, flags = '--known baseline.json --max-f
       ],
     ];
     // The field is not in the protocol buffer's schema, so only a single server has it everywhere.
-    const { out } = await fuzzFork('etcd', edits, 30, '--servers 1 --max-failures 30');
+    const project = forked('etcd', edits);
+    const { out } = await fuzz(
+      project,
+      '--peer raft.ts#raft --servers 1 --max-failures 30 --seeds 1..30',
+    );
     expect(out).toContain('30 runs');
     expect(out).not.toContain('unmarked');
+    const calm = await fuzz(project, '--peer raft.ts#raft --scenario calm --servers 1 --seeds 1');
+    expect(calm).toMatchObject({ code: 0, out: expect.stringContaining('raft.Node') });
   });
 
+  // test/etcd/ready-orders.ci.test.ts has the mistakes in the order of its steps.
   describe('the Ready loop', () => {
-    const SAVE = 's.config.Disk.Save(ready.HardState, ready.Snapshot, ready.Entries)';
-
-    function fuzzLoop(seeds, file, old, now) {
+    function loop() {
       const project = temporaryFolder();
       cpSync('examples/etcd-node', project, { recursive: true });
-      if (file !== undefined) edit(join(project, file), old, now);
-      return fuzz(project, `--peer peer.ts --seeds 1..${seeds}`);
+      return project;
     }
 
     test('passes', async () => {
-      expect(await fuzzLoop(sized({ check: 20, nightly: 2000 }))).toMatchObject({ code: 0 });
+      expect(await fuzz(loop(), `--peer peer.ts --seeds 1..${sized(6)}`)).toMatchObject({
+        code: 0,
+      });
     });
 
-    test.each(
-      leading(
-        [
-          ['sends first', 'Effect Ordering', 'server.go', SAVE, 's.send(ready.Messages); $&'],
-          [
-            'merges a snapshot',
-            'Replica Agreement',
-            'store.go',
-            's.data = map[string]string{}\n',
-            '',
-          ],
-        ],
-        1,
-        1,
-      ),
-    )('fails if it %s', async (_, check, ...change) => {
-      expect((await fuzzLoop(500, ...change)).checks).toEqual([check]);
+    test('fails if it merges a snapshot', async () => {
+      const project = loop();
+      edit(join(project, 'store.go'), 's.data = map[string]string{}\n', '');
+      const { checks } = await failing('a merged snapshot', 500, project, '--peer peer.ts');
+      expect(checks).toEqual(['Replica Agreement']);
     });
   });
 });

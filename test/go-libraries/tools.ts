@@ -9,8 +9,8 @@ import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { describe, test } from '@jest/globals';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { tierOf } from '../tier.ts';
-import { ciTest, describeCi, nightlyTest } from '../tiered-test.ts';
+import { isCi } from '../tier.ts';
+import { ciTest, describeCi } from '../tiered-test.ts';
 
 const MODULE = resolve('test/go-libraries');
 const GOPATH = [process.env['GOPATH'], '/usr/share/gocode'].filter(Boolean).join(delimiter);
@@ -63,7 +63,7 @@ export function projectWithFork(library: string, text: string, replacement: stri
 
 /** The check tier declares no test of a library, and so does not look for one. */
 function isMissing(library: string, variable: string): boolean {
-  if (tierOf() === 'check') return false;
+  if (!isCi()) return false;
   if (process.env[variable] !== undefined || goPackage(library) !== '') return false;
   console.warn(`no Go or ${library}: its tests are skipped`);
   return true;
@@ -72,8 +72,6 @@ function isMissing(library: string, variable: string): boolean {
 const lacksEtcd = isMissing(ETCD, 'ETCD_TESTS');
 
 export const etcdTest: typeof test.skip = lacksEtcd ? test.skip : ciTest;
-export const nightlyEtcdTest: typeof test.skip =
-  lacksEtcd && tierOf() === 'nightly' ? test.skip : nightlyTest;
 export const describeWithHashicorp: typeof describe.skip = isMissing(HASHICORP, 'HASHICORP_TESTS')
   ? describe.skip
   : describeCi;

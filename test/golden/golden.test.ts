@@ -2,10 +2,9 @@ import { expect, test } from '@jest/globals';
 import { readGolden } from './golden.ts';
 import { GUEST_RUNS } from './guests.ts';
 import { GOLDEN_GROUPS, GOLDEN_RUNS, goldenHash } from './runs.ts';
-import { sized } from '../tier.ts';
 
 /** The events to spend on each group. In CI, golden.ci.test.ts compares every run. */
-const BUDGET = sized({ check: 2_500, nightly: Infinity });
+const BUDGET = 2_500;
 
 const golden = readGolden();
 const eventsOf = (run: string) => Number(golden[run]?.split(' ')[1]);

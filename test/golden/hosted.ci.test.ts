@@ -9,11 +9,10 @@ import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { describeWithGo, GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
 import { writeSolution } from '../../lab/go/testing/solution.ts';
-import { runProgramAlone } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { runProgramAlone } from '../program.ts';
 
 /** The first build compiles Go's library. */
-const BUILD_MS = 900_000;
 
 const cwd = temporaryFolder();
 
@@ -49,11 +48,7 @@ test.each([labTests(2), BRIDGED])('a lab class keeps the runs of %s', async (com
 describeWithGo('a solution in Go', () => {
   const env = { ...GO_ENVIRONMENT, XDG_CACHE_HOME: temporaryFolder() };
 
-  test.each([labTests(3), BRIDGED])(
-    'keeps the runs of %s',
-    async (command) => {
-      expect(await hashOf(command, writeSolution(join(cwd, 'go')), env)).toMatchSnapshot();
-    },
-    BUILD_MS,
-  );
+  test.each([labTests(3), BRIDGED])('keeps the runs of %s', async (command) => {
+    expect(await hashOf(command, writeSolution(join(cwd, 'go')), env)).toMatchSnapshot();
+  });
 });

@@ -1,8 +1,7 @@
-// @isolated: it waits for Go.
 /** The store of `init hashicorp`, with mistakes that an option of the run selects. */
 import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, jest, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { fuzz as runCampaign } from '../../api/fuzz.ts';
 import { drawSeed } from '../../host/class/testing.ts';
 import { hashicorpPeer, ownStore } from '../../host/index.ts';
@@ -16,10 +15,9 @@ import { runSchedule } from '../../sim/run.ts';
 import { errorOf } from '../error-of.ts';
 import { describeWithHashicorp, IS_DEBIAN } from '../go-libraries/tools.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { leading, sized } from '../tier.ts';
-import { firstFailure } from './first-failure.ts';
-
-jest.setTimeout(3_600_000);
+import { sized } from '../tier.ts';
+import { firstFailure, foundFailure } from './first-failure.ts';
+import { foundRun } from '../found-seed.ts';
 
 const EDITS = [
   ['s.data[c.Key] = c.Value', '$&\nif bug == "clock" { s.data["at"] = time.Now().String() }'],
@@ -237,7 +235,7 @@ else {
     const fuzz = (bug, seeds) => firstFailure(peerWith(bug), seeds);
 
     test('the correct store passes, with its states and answers checked', () => {
-      const { results, failure } = fuzz('', sized({ check: 4, nightly: 2000 }));
+      const { results, failure } = fuzz('', sized(4));
       expect(failure?.violation).toBeUndefined();
       const checks = ['Replica Agreement', 'Linearizability', 'Acknowledged Means Committed'];
       const isEvaluated = (name) => results.some(({ evaluations }) => evaluations[name] > 0);
@@ -254,8 +252,8 @@ else {
       ['verify', 'Linearizability', '(*Store).Get'],
     ];
 
-    test.each(leading(MISTAKES, 5, 5))('%s violates %s in %s', (bug, property, name) => {
-      const { failure } = fuzz(bug, 400);
+    test.each(MISTAKES)('%s violates %s in %s', (bug, property, name) => {
+      const failure = foundFailure(bug, 400, peerWith(bug));
       expect(failure.violation.property).toBe(property);
       expect(failure.result.hash).toBe(runSchedule(failure.peer, failure.schedule).hash);
       const [first] = linesToLookAt(locateConflict(failure));
@@ -272,7 +270,7 @@ else {
       ['short is error', 'Peer Contract'],
       ['short is empty', 'Replica Agreement'],
     ])('a Restore for which %s violates %s, but not with whole reads', (bug, property) => {
-      const { failure } = fuzz(bug, 50);
+      const failure = foundFailure(bug, 50, peerWith(bug));
       expect([failure.violation.property, hasNote(failure.violation)]).toEqual([property, true]);
       expect(runWith(failure, { without: ['Short Reads'] }).violation).toBeNull();
     });
@@ -370,15 +368,21 @@ else {
     test("only an identity takes a paused goroutine's change for the result of the step's input", () => {
       const busy = peerWith('busy');
       const given = { ...busy, options: { ...busy.options, pauses: { default: 150 } } };
-      const runs = [1, 2, 3, 4]
-        .map((seed) => drawSeed(given, seed))
-        .map(({ peer, schedule }) => new Recording(peer, schedule));
-      const deviations = (isForIdentity) =>
-        runs
-          .map((run) => new Steps(run, isForIdentity))
-          .flatMap((steps) => steps.all.flatMap((step) => findDeviation(steps, step)?.kind ?? []));
-      expect(deviations(true)).toContain('appended-as-follower');
-      expect(deviations(false)).toEqual([]);
+      const record = (seed) => {
+        const { peer, schedule } = drawSeed(given, seed);
+        return new Recording(peer, schedule);
+      };
+      const deviations = (recording, isForIdentity) => {
+        const steps = new Steps(recording, isForIdentity);
+        return steps.all.flatMap((step) => findDeviation(steps, step)?.kind ?? []);
+      };
+      const run = foundRun(
+        'a deviation for the identity',
+        30,
+        record,
+        (each) => deviations(each, true).length > 0,
+      );
+      expect(deviations(run, false)).toEqual([]);
     });
 
     test('a pass says that pre-vote is off, and no comment or string disables a check', () => {

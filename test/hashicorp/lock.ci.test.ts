@@ -1,8 +1,8 @@
-// @isolated: it waits for Go.
 /** The lock in ./lock, against the model of examples/lock. */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, jest, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { model } from '../../examples/lock/model.ts';
 import { LEASE_MS } from '../../examples/lock/lock.ts';
 import { hashicorpPeer } from '../../host/index.ts';
 import { locateConflict } from '../../project/source/locate.ts';
@@ -12,11 +12,6 @@ import { describeWithHashicorp, goProject, IS_DEBIAN } from '../go-libraries/too
 import { savedRun } from '../guests/saved-runs.ts';
 import { sized } from '../tier.ts';
 import { firstFailure } from './first-failure.ts';
-
-jest.doMock('raft-sim', () => jest.requireActual('../../index.ts'), { virtual: true });
-const { model } = jest.requireActual('../../examples/lock/model.ts');
-
-jest.setTimeout(3_600_000);
 
 /** The lease in Go lasts a minute, because the election timeout there is 10 s. */
 const FACTOR = 60_000 / LEASE_MS;
@@ -46,7 +41,7 @@ else {
       firstFailure({ ...built, options: { ...built.options, bug: { default: bug } } }, seeds);
 
     test('the correct lock passes', () => {
-      expect(fuzz('', sized({ check: 8, nightly: 2000 })).failure?.violation).toBeUndefined();
+      expect(fuzz('', sized(8)).failure?.violation).toBeUndefined();
     });
 
     test('any token violates Linearizability in release', () => {

@@ -5,7 +5,6 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { run } from '../../api/run.ts';
 import { hostRaft } from '../../host/host-raft.ts';
 import { leading, sized } from '../tier.ts';
-import { nightlyTest } from '../tiered-test.ts';
 import { writeFiles } from '../write-files.ts';
 import { adding, edited, installFrameworks, WITHOUT_EXPRESS } from './programs.ts';
 
@@ -100,7 +99,7 @@ const PROGRAMS = [
 ];
 
 test.each(PROGRAMS)('a correct Raft passes on $name', async ({ edits, main }) => {
-  expect(firstViolation(await host(edits, main), sized({ check: 1, nightly: 20 }))).toBeNull();
+  expect(firstViolation(await host(edits, main), sized(1))).toBeNull();
 });
 
 test.each(leading(PROGRAMS, 1, 1))('its bug is found on $name', async ({ edits, main }) => {
@@ -121,7 +120,7 @@ test('a program with request, dotenv and four loggers commits', async () => {
   expect(peer.adapterTraits.failedTrial).toBeUndefined();
 });
 
-nightlyTest('NestJS that is not compiled is told to compile', async () => {
+test('NestJS that is not compiled is told to compile', async () => {
   const { failedTrial } = (await host(NEST)).adapterTraits;
   expect(failedTrial.shortfall).toMatch(/`emitDecoratorMetadata`.*`npx tsc --sourceMap`/);
 });

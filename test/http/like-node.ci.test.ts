@@ -91,5 +91,4 @@ test.each(['Express 4', 'Express 5', 'Fastify'])(
       'fetch stopped server': { code: 'ECONNREFUSED' },
     });
   },
-  60_000,
 );

@@ -1,4 +1,3 @@
-// @isolated: it waits for processes, which would hold up a batch.
 /** Follows docs/http.md with the built package, and opens its failure in each tool. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -7,10 +6,11 @@ import { pathToFileURL } from 'node:url';
 import { beforeAll, expect, test } from '@jest/globals';
 import { describeInBrowser, launchBrowser } from '../browser.ts';
 import { expectExcerpt } from '../docs/excerpt.ts';
-import { MAIN, PACKAGE, runProgramAlone } from '../program.ts';
-import { nightlyTest } from '../tiered-test.ts';
+import { MAIN, PACKAGE } from '../program.ts';
 import { writeFiles } from '../write-files.ts';
 import { edited, WITHOUT_EXPRESS } from './programs.ts';
+import { runInFolder } from '../command-in-folder.ts';
+import { sized } from '../tier.ts';
 
 const page = readFileSync('docs/http.md', 'utf8');
 const blocks = (language) =>
@@ -29,8 +29,7 @@ function projectWith(name, ...edits) {
   });
 }
 
-const raftSim = (folder, ...args) =>
-  runProgramAlone([...args, '--peer', 'peer.ts'], { cwd: folder });
+const raftSim = (folder, ...args) => runInFolder([...args, '--peer', 'peer.ts'], { cwd: folder });
 
 /** Every tool must cope with a missing function that is never called. This moves no line. */
 const BOUND = [/(app\.listen.*);/, '$1.getConnections.bind(null);'];
@@ -102,7 +101,7 @@ test('a stall names the line that does nothing', async () => {
   expect(out).toMatch(/receives RequestVoteReply from n\d: sends nothing\s+requestVote server\.js/);
 });
 
-nightlyTest('the example passes on every size', async () => {
-  const seeds = `1..${5 * Number(process.env.PERCENT ?? 100)}`;
+test('the example passes on every size', async () => {
+  const seeds = `1..${sized(5)}`;
   expect(await raftSim('examples/express', 'fuzz', '--seeds', seeds)).toMatchObject({ code: 0 });
 });

@@ -1,9 +1,6 @@
-// @isolated: it waits for processes, which would hold up a batch.
 /** The Express example works on real Node. */
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { ask, killServers, startServers } from './real-servers.ts';
-
-jest.setTimeout(120_000);
 
 let servers;
 

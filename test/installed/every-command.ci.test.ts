@@ -4,13 +4,11 @@
  */
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
-import { tierOf } from '../tier.ts';
 import { newUser, tarball, type User } from './installed.ts';
-
-jest.setTimeout(600_000);
+import { runInFolder } from '../command-in-folder.ts';
 
 /** It votes twice in a term. */
 const VOTER = `
@@ -91,13 +89,6 @@ const CLASS: Readonly<Record<string, Row>> = {
   coverage: ['--seeds 1..20', 6, /INCOMPLETE/],
 };
 
-/** CI runs the commands that load a class differently: to test it, fuzz it and open its failure. */
-const CLASS_LOADING = ['lab', 'fuzz', 'replay', 'step', 'explore'];
-
-function isRun(table: object, command: string): boolean {
-  return table !== CLASS || tierOf() === 'nightly' || CLASS_LOADING.includes(command);
-}
-
 let user: User;
 
 beforeAll(async () => {
@@ -134,6 +125,14 @@ describe.each([
     return [status, stdout + stderr];
   };
 
+  /** The first table has shown that each command is in the package, so the second needs no processes. */
+  const runHere = async (words: string): Promise<readonly [code: number | null, out: string]> => {
+    if (words.includes('<')) return run(words);
+    const { code, out, err } = await runInFolder(words.replaceAll("'", '').split(' '), {
+      cwd: folder(),
+    });
+    return [code, out + err];
+  };
   beforeAll(() => mkdirSync(folder()));
 
   test('the table has every command', () => {
@@ -144,13 +143,11 @@ describe.each([
     expect(new Set(Object.keys(known))).toEqual(new Set(names));
   });
 
-  const rows = Object.entries(table).filter(([command]) => isRun(table, command));
-
-  test.each(rows)('%s', (command, [args, exit, says]) => {
+  test.each(Object.entries(table))('%s', async (command, [args, exit, says]) => {
     const file = (): string => join('failures', failuresIn(join(folder(), 'failures'))[0]!);
     const words = args.replaceAll('FILE', () => file());
     const option = command in WITHOUT_PEER ? '' : ` --peer '../${peer}'`;
-    const [code, out] = run(`${command} ${words}${option}`);
+    const [code, out] = await (table === PURE ? run : runHere)(`${command} ${words}${option}`);
     expect([code, out]).toEqual([exit, expect.stringMatching(says)]);
   });
 });

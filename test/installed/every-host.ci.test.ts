@@ -4,12 +4,9 @@
  */
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeAll, expect, jest, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { hasPython } from '../python.ts';
 import { newUser, type User } from './installed.ts';
-import { nightlyTest } from '../tiered-test.ts';
-
-jest.setTimeout(600_000);
 
 /** A hosted class whose adapter persists nothing. */
 const GUEST = ['glue.ts', 'forgetful-glue.ts', 'timed-raft.ts'];
@@ -62,7 +59,7 @@ test('a page takes a WebAssembly peer along', () => {
   ]);
 });
 
-nightlyTest.each(HOSTS)('$host: its failure replays and opens', (subject) => {
+test.each(HOSTS)('$host: its failure replays and opens', (subject) => {
   const { host, peer, property } = subject;
   const folder = join(user.folder, host);
   const file = join(

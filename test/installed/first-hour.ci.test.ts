@@ -1,11 +1,8 @@
 /** The first commands, with the packed package installed in an empty folder. */
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeAll, expect, jest, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { newUser, type User } from './installed.ts';
-import { nightlyTest } from '../tiered-test.ts';
-
-jest.setTimeout(600_000);
 
 let user: User;
 let folder: string;
@@ -52,7 +49,7 @@ test('fuzz() in a script names the function that acted', () => {
   expect(user.succeed('node script.mjs')).toMatch(/ vote raft\.ts:\d+/);
 });
 
-nightlyTest('the skeleton of the lab compiles, and fails the lab until it is written', () => {
+test('the skeleton of the lab compiles, and fails the lab until it is written', () => {
   const lab = join(folder, 'lab');
   user.succeed('npx --no raft-sim init lab --directory lab');
   user.succeed('node ../node_modules/typescript/bin/tsc', lab);
@@ -60,7 +57,7 @@ nightlyTest('the skeleton of the lab compiles, and fails the lab until it is wri
   expect([status, stdout]).toEqual([1, expect.stringContaining('expected a leader, found none')]);
 });
 
-nightlyTest('a CommonJS project keeps working, and can run the template', () => {
+test('a CommonJS project keeps working, and can run the template', () => {
   symlinkSync(resolve('node_modules/fast-check'), join(folder, 'node_modules/fast-check'));
   const old = join(folder, 'old');
   mkdirSync(old);

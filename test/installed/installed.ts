@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { tierOf } from '../tier.ts';
+import { IS_RELEASE } from '../tier.ts';
 
 /** The folder of the tarball. All test files share it, and it is removed after the last. */
 const PACKED = join(PACKAGE, 'packed');
@@ -15,8 +15,8 @@ const OF_THE_MACHINE =
 
 const OF_WINDOWS = /^(?:SystemRoot|ComSpec|PATHEXT|TE?MP|USERPROFILE|(?:LOCAL)?APPDATA)$/i;
 
-/** Below the nightly tier, npm does not ask the registry about a package that it has in its cache. */
-const OF_NPM = tierOf() === 'nightly' ? {} : { npm_config_prefer_offline: 'true' };
+/** Except for a release, npm does not ask the registry about a package that it has in its cache. */
+const OF_NPM = IS_RELEASE ? {} : { npm_config_prefer_offline: 'true' };
 
 /** A folder in which the package is installed. */
 export class User {

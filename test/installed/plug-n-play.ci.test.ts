@@ -1,17 +1,15 @@
 /** New projects pass their type check under Yarn's Plug'n'Play, although `init` ran before Yarn did. */
 import { copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { TEMPLATES } from '../../cli/commands/init/templates.ts';
 import { run } from '../command-line.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { leading, tierOf } from '../tier.ts';
+import { IS_RELEASE, leading } from '../tier.ts';
 import { writeFiles } from '../write-files.ts';
 import { tarball, User } from './installed.ts';
 
-jest.setTimeout(600_000);
-
-const YARN = `@yarnpkg/cli-dist@${tierOf() === 'nightly' ? 'latest' : '4.19.0'}`;
+const YARN = `@yarnpkg/cli-dist@${IS_RELEASE ? 'latest' : '4.19.0'}`;
 
 test.each(leading(TEMPLATES, 0, 1))('%s', async (kind) => {
   const devDependencies = { 'raft-sim': 'file:./raft-sim.tgz' };

@@ -2,14 +2,12 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { afterEach, expect, jest, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { leading, tierOf } from '../tier.ts';
+import { IS_RELEASE, leading } from '../tier.ts';
 import { writeFiles } from '../write-files.ts';
 import { tarball, User } from './installed.ts';
-import { EACH_PUSH, NIGHTLY, type SetUp } from './set-ups.ts';
-
-jest.setTimeout(1_200_000);
+import { SET_UPS, UNDER_WINE, type SetUp } from './set-ups.ts';
 
 const WINE = resolve('test/installed/wine.sh');
 const NPM = { install: 'npm install --no-audit --no-fund', exec: 'npx --no --', run: 'npm run' };
@@ -73,9 +71,7 @@ function expectFailure(command: string, peer: string): string {
   return output;
 }
 
-const SET_UPS = leading([...EACH_PUSH, ...NIGHTLY], 0, EACH_PUSH.length);
-
-test.each(SET_UPS)(
+test.each(IS_RELEASE ? [...SET_UPS, UNDER_WINE] : leading(SET_UPS, 0, 2))(
   '$name: a failure has its lines, replays, is saved and is repaired',
   async (setUp) => {
     const { peer = 'raft.ts', property = 'raft.test.ts', imports = '', runner } = setUp;
@@ -96,7 +92,7 @@ test.each(SET_UPS)(
     expectFailure(runner === undefined ? row('Run') : `${runner} ${row('Test')}`, peer);
     user.succeed(`${run} typecheck`);
     const hasBuild = 'build' in JSON.parse(read('package.json')).scripts;
-    if (hasBuild && tierOf() === 'nightly') user.succeed(`${run} build`);
+    if (hasBuild) user.succeed(`${run} build`);
 
     edit(peer, (text) => text.replace(/\/\/ (const isFree .*)\n.*/, '$1'));
     writeFiles(user.folder, setUp.further ?? {});

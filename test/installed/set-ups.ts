@@ -1,6 +1,6 @@
 /** The projects into which set-ups.ci.test.ts installs the package. */
 import { readFileSync } from 'node:fs';
-import { tierOf } from '../tier.ts';
+import { IS_RELEASE } from '../tier.ts';
 import type { Files } from '../write-files.ts';
 
 export interface SetUp {
@@ -30,18 +30,16 @@ const PINNED: Readonly<Record<string, string>> = {
   'ts-jest': '29.4.15',
 };
 
-const isNightly = tierOf() === 'nightly';
-
-/** Each push tests pinned versions, and the nightly run the newest. */
+/** Each push tests pinned versions, and a release the newest. */
 function current(...names: readonly string[]): Record<string, string> {
-  return Object.fromEntries(names.map((name) => [name, isNightly ? 'latest' : PINNED[name]!]));
+  return Object.fromEntries(names.map((name) => [name, IS_RELEASE ? 'latest' : PINNED[name]!]));
 }
 
 const BASE = current('typescript', 'tsx', '@types/node', 'fast-check');
 const JEST = { ...BASE, ...current('jest', '@jest/globals', '@swc/core', '@swc/jest') };
 /** `init` chooses the compiler of a project that has none. */
 const { typescript: _, ...JEST_WITHOUT_TYPESCRIPT } = JEST;
-const FAST_CHECK_4 = { 'fast-check': isNightly ? '4' : '4.10.2' };
+const FAST_CHECK_4 = { 'fast-check': IS_RELEASE ? '4' : '4.10.2' };
 const TS_JEST = {
   ...BASE,
   ...current('jest', '@jest/globals', 'ts-jest'),
@@ -87,7 +85,8 @@ test('runs and schedules shrink', async () => {
 }, 120_000);
 `;
 
-export const EACH_PUSH: readonly SetUp[] = [
+/** The first two are the most different. */
+export const SET_UPS: readonly SetUp[] = [
   {
     name: 'ts-jest with aliases',
     packages: TS_JEST,
@@ -118,16 +117,13 @@ export const EACH_PUSH: readonly SetUp[] = [
       'class/raft.ts': readFileSync('examples/class/raft.ts', 'utf8'),
     },
   },
-  { name: 'Jest under pnpm', packages: JEST, tools: current('pnpm'), manager: 'pnpm' },
   {
     name: 'Vitest 5',
     packages: { ...BASE, ...current('vitest') },
     further: { 'shrinking.test.ts': SHRINKING },
   },
+  { name: 'Jest under pnpm', packages: JEST, tools: current('pnpm'), manager: 'pnpm' },
   { name: 'node:test', packages: BASE },
-];
-
-export const NIGHTLY: readonly SetUp[] = [
   {
     name: 'Jest 29 in CommonJS',
     packages: { ...JEST, ...JEST_29, ...FAST_CHECK_4 },
@@ -182,9 +178,10 @@ export const NIGHTLY: readonly SetUp[] = [
   },
   { name: 'Bun', packages: BASE, tools: current('bun'), runner: 'bun test --timeout 120000' },
   { name: 'Deno', packages: BASE, tools: current('deno'), runner: 'deno test --allow-all' },
-  {
-    name: 'Wine with Jest 29',
-    packages: { ...JEST, ...JEST_29, typescript: '5.9.3' },
-    manager: 'wine',
-  },
 ];
+
+export const UNDER_WINE: SetUp = {
+  name: 'Wine with Jest 29',
+  packages: { ...JEST, ...JEST_29, typescript: '5.9.3' },
+  manager: 'wine',
+};

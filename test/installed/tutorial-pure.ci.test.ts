@@ -1,19 +1,20 @@
 /** Follows the README and the first tutorial, with the packed package in a Jest project. */
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { commandsIn, read } from '../docs/pages.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { newUser, type User } from './installed.ts';
 import { follow, withFixedSeed } from './tutorial.ts';
-
-jest.setTimeout(600_000);
 
 const TUTORIAL = { page: 'docs/tutorial.md', columns: 100 };
 const PROPERTY = '## Test a property';
 
 let user: User;
 let generatedTest: string;
+
+const { TMPDIR } = process.env;
+afterAll(() => void (process.env['TMPDIR'] = TMPDIR));
 
 beforeAll(async () => {
   // The project's Jest leaves its cache there.

@@ -1,10 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { newUser } from './installed.ts';
 import { followClassTutorial } from './tutorial.ts';
-
-jest.setTimeout(600_000);
 
 test('the tutorial for classes and the shipped examples work from the tarball', async () => {
   const user = await newUser();

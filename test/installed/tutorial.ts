@@ -7,7 +7,6 @@ import { on, once } from 'node:events';
 import { expect } from '@jest/globals';
 import { expectExcerpt } from '../docs/excerpt.ts';
 import { read, STEPPER_PROMPT } from '../docs/pages.ts';
-import { sized } from '../tier.ts';
 import type { User } from './installed.ts';
 
 interface Passage {
@@ -75,7 +74,7 @@ export function followClassTutorial(user: User): Promise<void> {
 
 /** A reader's fast-check draws a new seed each time. The pages show the output for its seed 4. */
 export function withFixedSeed(test: string): string {
-  const most = sized({ check: 30, nightly: 500 });
+  const most = 30;
   return test.replace(
     /numRuns: (\d+)/,
     (_, runs) => `seed: 4, numRuns: ${Math.min(most, Number(runs))}`,

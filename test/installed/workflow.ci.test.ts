@@ -1,17 +1,14 @@
 /** Follows the manual in a repository, and runs the generated workflow in a fresh clone of it. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { createLinter } from 'actionlint';
 import { read } from '../docs/pages.ts';
 import { describeWithHashicorp, etcdTest } from '../go-libraries/tools.ts';
+import { foundBy } from '../found-seed.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { sized } from '../tier.ts';
-import { describeNightly } from '../tiered-test.ts';
 import { stepsOf } from '../workflow.ts';
 import { tarball, User } from './installed.ts';
-
-jest.setTimeout(3_600_000);
 
 /** The commands of a page that install packages or write the project. */
 function setUpIn(page: string, kind: string): string[] {
@@ -38,16 +35,15 @@ async function cloneAfter(commands: string[], folder: string, files: Record<stri
 }
 
 /**
- * Runs the workflow's commands, and returns the first that fails, with its output. Except in a whole
- * nightly run, each campaign gets `flags`.
+ * Runs the workflow's commands, and returns the first that fails, with its output. Each
+ * campaign gets `flags`.
  */
 async function failureOfWorkflow(clone: User, only = /^/, flags = '--seeds 1..4') {
   const workflow = readFileSync(join(clone.folder, '.github/workflows/raft.yml'), 'utf8');
   expect((await createLinter())(workflow, 'raft.yml')).toEqual([]);
-  const isWhole = sized({ check: 1, nightly: 100 }) === 100;
   for (const { command, directory } of stepsOf(workflow)) {
     if (!only.test(command)) continue;
-    const seeds = !isWhole && command.includes('simulate') ? ` -- ${flags}` : '';
+    const seeds = command.includes('simulate') ? ` -- ${flags}` : '';
     const line = `export GITHUB_ACTIONS=true; ${command}${seeds}`;
     const { status, stdout, stderr } = clone.run(line, join(clone.folder, directory));
     if (status !== 0) return { command, status, output: stdout + stderr };
@@ -78,9 +74,14 @@ test('in a subfolder of a project, it passes, and then points at a bug in the st
   const store = join(clone.folder, 'packages/raft/store.ts');
   const call = 'await this.raft.propose({ key, value })';
   writeFileSync(store, readFileSync(store, 'utf8').replace(call, `${call}.catch(() => false)`));
-  const failure =
-    (await failureOfWorkflow(clone, /simulate:/, '--seeds 11..11 --no-shrink')) ??
-    (await failureOfWorkflow(clone, /simulate:/, '--seeds 1..20'));
+  const { failure } = await foundBy('a write of unknown outcome', 40, async (first, last) => {
+    const failed = await failureOfWorkflow(
+      clone,
+      /simulate:/,
+      `--seeds ${first}..${last} --no-shrink`,
+    );
+    return failed && { failure: failed, seed: Number(/adaptive-5:(\d+)/.exec(failed.output)![1]) };
+  });
   expect(failure).toEqual({
     command: 'npm run simulate:store',
     status: 1,
@@ -88,15 +89,22 @@ test('in a subfolder of a project, it passes, and then points at a bug in the st
   });
 });
 
-async function expectLibraryToPass(kind: string): Promise<void> {
+async function expectLibraryToPass(kind: string): Promise<User> {
   const clone = await cloneAfter(setUpIn('docs/go-libraries.md', kind), '.');
   expect(await failureOfWorkflow(clone)).toBeNull();
+  return clone;
 }
 
-describeNightly('with Go', () => {
-  etcdTest('it passes for etcd/raft', () => expectLibraryToPass('etcd'));
+describe('with Go', () => {
+  etcdTest('it passes for etcd/raft, and a bug that ships with the package replays', async () => {
+    const clone = await expectLibraryToPass('etcd');
+    const bug = 'node_modules/raft-sim/examples/etcd/bugs/pre-vote-in-term-zero.json';
+    const { status, stdout } = clone.run(`npx --no -- raft-sim replay ${bug}`);
+    expect([status, stdout]).toEqual([1, expect.stringContaining('raft.go:532')]);
+    expect(stdout).toMatch(/raft\.go:1261\s+in\s+\(\*raft\)\.Step/);
+  });
 
   describeWithHashicorp('hashicorp/raft', () => {
-    test('it passes', () => expectLibraryToPass('hashicorp'));
+    test('it passes', async () => void (await expectLibraryToPass('hashicorp')));
   });
 });

@@ -9,11 +9,11 @@ import { outcomeOf, runSeeds } from '../../host/class/testing.ts';
 import { hostRaft } from '../../host/host-raft.ts';
 import { PACKAGE, runProgramAlone, type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { leading, sized } from '../tier.ts';
+import { sized } from '../tier.ts';
 import { BUGS, writeLock } from './locks.ts';
+import { runInFolder } from '../command-in-folder.ts';
 
 const root = temporaryFolder();
-const TIMEOUT_MS = 600_000;
 
 /** In these cases, the report of a long run may name only the restarts, so they replay a shrunk one. */
 const SAVED = {
@@ -28,73 +28,60 @@ function newProject(name: string): string {
   return folder;
 }
 
-function fuzz(cwd: string, peer: string, seeds: number): Promise<Ended> {
-  return runProgramAlone(
-    ['fuzz', '--peer', peer, '--seeds', `1..${seeds}`, '--jobs', '1', '--no-shrink'],
-    { cwd },
-  );
+function fuzz(cwd: string, peer: string, seeds: number, start = runInFolder): Promise<Ended> {
+  return start(['fuzz', '--peer', peer, '--seeds', `1..${seeds}`, '--jobs', '1', '--no-shrink'], {
+    cwd,
+  });
 }
 
 describe.each(['pure', 'class'] as const)('the %s lock', (host) => {
-  test(
-    'passes',
-    async () => {
-      const folder = newProject(host);
-      const seeds = sized({ check: 20, nightly: 2_000 });
-      expect(await fuzz(folder, writeLock(folder, host), seeds)).toMatchObject({ code: 0 });
-    },
-    TIMEOUT_MS,
-  );
+  test('passes', async () => {
+    const folder = newProject(host);
+    const seeds = sized(20);
+    expect(await fuzz(folder, writeLock(folder, host), seeds)).toMatchObject({ code: 0 });
+  });
 
-  test.each(leading(Object.keys(BUGS), 2, 2))(
-    'has its function named for %s',
-    async (bug) => {
-      const [named, ...edits] = BUGS[bug]![host];
-      const folder = newProject(`${host} ${bug}`);
-      const peer = writeLock(folder, host, edits);
-      const saved = SAVED[`${host} ${bug}`];
-      const { code, out } = await (saved === undefined
-        ? fuzz(folder, peer, 300)
-        : runProgramAlone(['replay', resolve(saved), '--peer', peer], { cwd: folder }));
-      expect(code).toBe(1);
-      expect(out).toMatch(new RegExp(`lock(-server)?\\.ts:\\d+\\s+in\\s+${named}\\b`));
-    },
-    TIMEOUT_MS,
-  );
+  test.each(Object.keys(BUGS))('has its function named for %s', async (bug) => {
+    const [named, ...edits] = BUGS[bug]![host];
+    const folder = newProject(`${host} ${bug}`);
+    const peer = writeLock(folder, host, edits);
+    const saved = SAVED[`${host} ${bug}`];
+    // Only a process finds the lines of a pure peer.
+    const start = host === 'pure' ? runProgramAlone : runInFolder;
+    const { code, out } = await (saved === undefined
+      ? fuzz(folder, peer, 300, start)
+      : start(['replay', resolve(saved), '--peer', peer], { cwd: folder }));
+    expect(code).toBe(1);
+    expect(out).toMatch(new RegExp(`lock(-server)?\\.ts:\\d+\\s+in\\s+${named}\\b`));
+  });
 });
 
-test(
-  "the example's own test passes",
-  () => {
-    const folder = newProject('example');
-    writeLock(folder, 'pure');
-    // The example draws new seeds each time, but a push must not fail by chance.
-    const file = join(folder, 'examples/lock/lock.test.ts');
-    writeFileSync(file, readFileSync(file, 'utf8').replace('numRuns:', 'seed: 1, numRuns:'));
-    const args = ['--import', 'tsx', '--test-reporter=tap', file];
-    expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toContain('# pass 3');
-  },
-  TIMEOUT_MS,
-);
+test("the example's own test passes", () => {
+  const folder = newProject('example');
+  writeLock(folder, 'pure');
+  // The example draws new seeds each time, but a push must not fail by chance.
+  const file = join(folder, 'examples/lock/lock.test.ts');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('numRuns:', 'seed: 1, numRuns:'));
+  const args = ['--import', 'tsx', '--test-reporter=tap', file];
+  expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toContain('# pass 3');
+});
 
-test(
-  'a replica that applies a retry again has its line named',
-  async () => {
-    const folder = newProject('retry');
-    writeFileSync(
-      join(folder, 'counter.mjs'),
-      `import { raft } from 'raft-sim';
+test('a replica that applies a retry again has its line named', async () => {
+  const folder = newProject('retry');
+  writeFileSync(
+    join(folder, 'counter.mjs'),
+    `import { raft } from 'raft-sim';
 function add(total) {
   return [total + 1, total + 1];
 }
 const replica = { initial: 0, apply: (total) => add(total), read: (total) => total };
 export default { ...raft, service: { name: 'counter', initial: 0, apply: add, request: () => 1, replica } };
 `,
-    );
-    expect((await fuzz(folder, 'counter.mjs', 100)).out).toMatch(/counter\.mjs:3\s+in\s+add/);
-  },
-  TIMEOUT_MS,
-);
+  );
+  expect((await fuzz(folder, 'counter.mjs', 100, runProgramAlone)).out).toMatch(
+    /counter\.mjs:3\s+in\s+add/,
+  );
+});
 
 const CLASS = { entry: resolve('test/lock/lock-adapter.ts'), service: model };
 

@@ -107,9 +107,7 @@ function promisingFollowerReads(serves: boolean): Peer {
 }
 
 test('recovery requires the reads that a peer promises of its followers', () => {
-  expect(
-    outcomeOf(runSeeds(promisingFollowerReads(true), 1, sized({ check: 5, nightly: 3_000 }))),
-  ).toBeNull();
+  expect(outcomeOf(runSeeds(promisingFollowerReads(true), 1, sized(5)))).toBeNull();
   expect(outcomeOf(runSeeds(promisingFollowerReads(false), 1, 20))).toBe(
     'Liveness After Heal: follower-not-read',
   );

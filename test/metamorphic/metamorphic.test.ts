@@ -1,4 +1,4 @@
-/** The nightly tier runs 100,000 seeds: half under single wrappers, half under random pairs. Half as many again run only the default scenario. */
+/** Correct Rafts pass under each wrapper, and under random pairs of them. */
 import { expect, test } from '@jest/globals';
 import { raft } from '../../raft/index.ts';
 import { Sequence } from '../../sim/random/choose.ts';
@@ -12,22 +12,22 @@ import { ciTest } from '../tiered-test.ts';
 const NAMES = WRAPPERS.map(({ name }) => name);
 
 test.each(leading(NAMES, 5))('the correct Rafts raise no alarm with %s', (name) => {
-  const seeds = sized({ check: 2, ci: 8, nightly: 2_000 });
+  const seeds = sized(2, 8);
   expect(alarmsUnder([name], 1 + 2_000 * NAMES.indexOf(name), seeds)).toEqual([]);
 });
 
 ciTest.each(NAMES)('the correct Rafts raise no alarm with %s in the default scenario', (name) => {
-  const seeds = sized({ check: 2, nightly: 2_000 });
+  const seeds = sized(2);
   expect(alarmsByDefault([name], 1 + 2_000 * NAMES.indexOf(name), seeds)).toEqual([]);
 });
 
-const PAIRS = Array.from({ length: sized({ check: 8, nightly: 200 }) }, (_, low) => {
+const PAIRS = Array.from({ length: sized(8) }, (_, low) => {
   const [one, other] = new Sequence({ high: 0, low }, 'wrappers').shuffle(NAMES);
   return [one!, other!, 100_001 + 250 * low] as const;
 });
 
 ciTest.each(PAIRS)('the correct Rafts raise no alarm with %s and %s', (one, other, first) => {
-  expect(alarmsUnder([one, other], first, sized({ check: 10, nightly: 250 }))).toEqual([]);
+  expect(alarmsUnder([one, other], first, sized(10))).toEqual([]);
 });
 
 test('a removed server that campaigns may delay the change that adds it again', () => {

@@ -14,9 +14,9 @@ import { maxPermanentFailures, withLost } from '../../sim/schedule/lost-for-good
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { sized } from '../tier.ts';
-import { nightlyTest } from '../tiered-test.ts';
+import { ciTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 12, nightly: 40_000 });
+const SEEDS = sized(12);
 
 /** Three of five servers vote. n4 is a learner, and n5 is not a member. */
 const THREE: Bootstrap = { voters: [1, 2, 3], learners: [4] };
@@ -39,7 +39,7 @@ function drawn(strategy: string, low: number): Schedule {
 }
 
 describe.each(['timed', 'macros', 'links', 'uniform'])('strategy %s', (name) => {
-  nightlyTest('raises no alarm, and a non-voter never leads', () => {
+  ciTest('raises no alarm, and a non-voter never leads', () => {
     const leaders = new Set<number>();
     for (let low = 1; low <= SEEDS; low++) {
       const simulation = simulate({ peer: raft, ...drawn(name, low) });
@@ -56,7 +56,7 @@ test('every crash point is survived', () => {
   expect(violation).toBeNull();
   const trials = new CrashTrials(raft, schedule);
   const { points } = findCrashPoints(raft, schedule);
-  const tried = points.slice(0, sized({ check: 10, nightly: 400 }));
+  const tried = points.slice(0, sized(10));
   expect(tried.flatMap((point) => trials.try(point).findings)).toEqual([]);
 });
 

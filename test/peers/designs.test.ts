@@ -54,7 +54,7 @@ test('every design has a variant', () => {
 });
 
 ciTest.each(CORRECT)('the correct variant with $name raises no alarm', (peer) => {
-  const seeds = sized({ check: 3, ci: 15, nightly: 5_000 });
+  const seeds = sized(3, 15);
   expect(alarmsOf([withClients(peer as Peer)], 1, seeds, true)).toEqual([]);
 });
 

@@ -11,7 +11,7 @@ import { strategyNamed } from '../../search/strategies/index.ts';
 import { sized } from '../tier.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { dicing, type DicingState } from './dicing.ts';
-import { ciTest, nightlyTest } from '../tiered-test.ts';
+import { ciTest } from '../tiered-test.ts';
 
 function drawnFrom(low: number, strategy: string): Schedule {
   const seed = { high: 0, low };
@@ -35,8 +35,8 @@ function draws(schedule: Schedule): ReadonlyMap<string, readonly number[]> {
   return found;
 }
 
-nightlyTest('runs are deterministic', () => {
-  for (let low = 1; low <= sized({ check: 10, nightly: 2_000 }); low++) {
+ciTest('runs are deterministic', () => {
+  for (let low = 1; low <= sized(10); low++) {
     const schedule = drawnFrom(low, low % 2 === 0 ? 'timed' : 'portfolio');
     const { hash, violation } = runSchedule(dicing, schedule);
     expect(violation).toBeNull();
@@ -57,7 +57,7 @@ ciTest('removing an event does not change the draws of another', async () => {
       for (const [name, words] of shared)
         expect([name, ...words]).toEqual([name, ...all.get(name)!]);
     }),
-    { numRuns: sized({ check: 30, nightly: 1_000 }) },
+    { numRuns: sized(30) },
   );
 });
 

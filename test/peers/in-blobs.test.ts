@@ -13,7 +13,7 @@ import { sized } from '../tier.ts';
 import { inBlobs } from './in-blobs.ts';
 import { ciTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 4, nightly: 10_000 });
+const SEEDS = sized(4);
 
 const MID_WRITE = { name: 'crash-mid-write', chancePpm: 10_000, forUs: 300_000 } as const;
 

@@ -22,7 +22,7 @@ import { sized } from '../tier.ts';
 import { leasing } from './leasing.ts';
 import { lending, usedInTurn } from './lending.ts';
 import { lonelyWalk } from './lonely-walker.ts';
-import { ciTest, nightlyTest } from '../tiered-test.ts';
+import { ciTest } from '../tiered-test.ts';
 
 /** The same peer without declared lease timers, so the simulator may fire them late. */
 const careless = { ...leasing, name: 'careless', timer: () => null };
@@ -84,10 +84,10 @@ function beforeLeases(peer: typeof leasing, schedule: Schedule): number {
   return count;
 }
 
-const SEEDS = sized({ check: 8, nightly: 5_000 });
+const SEEDS = sized(8);
 
 describe('no answer is stale', () => {
-  nightlyTest('in timed runs, also after pauses', () => {
+  ciTest('in timed runs, also after pauses', () => {
     const count = (peer: typeof leasing, scheduleOf = byTheClock): number => {
       const seeds = Array.from({ length: SEEDS }, (_, i) => i + 1);
       return seeds.reduce((sum, low) => sum + beforeLeases(peer, scheduleOf(low)), 0);
@@ -119,7 +119,7 @@ describe('no answer is stale', () => {
     expect(runSchedule(forgetful, { ...schedule, config }).verdict).toBe('pass');
   });
 
-  nightlyTest('in decisions, where those that skip the lease are rejected', () => {
+  ciTest('in decisions, where those that skip the lease are rejected', () => {
     const low = firstAlarm(careless, lonelyWalk, SEEDS)!;
     const { best } = shrink(careless, untilStale(lonelyWalk(low)), 400)!;
     expect(runSchedule(careless, best.schedule).violation?.property).toBe('Fresh Reads');
@@ -130,10 +130,7 @@ describe('no answer is stale', () => {
 
   ciTest('when servers crash anywhere', () => {
     const { schedule } = crashBase(leasing, lonelyWalk(3), 400);
-    const points = sampleEvenly(
-      findCrashPoints(leasing, schedule).points,
-      sized({ check: 8, nightly: 1_000 }),
-    );
+    const points = sampleEvenly(findCrashPoints(leasing, schedule).points, sized(8));
     const trials = new CrashTrials(leasing, schedule);
     expect(points.flatMap((point) => trials.try(point).findings)).toEqual([]);
   });
@@ -158,7 +155,7 @@ test('a scripted cluster names the overdue timer, and settling fires it', () => 
 });
 
 ciTest('a walk and its decisions are the same run', () => {
-  for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
+  for (let low = 1; low <= sized(4); low++) {
     const { schedule } = toDecisions(leasing, lonelyWalk(low));
     const { hash, inapplicable } = runSchedule(leasing, schedule);
     expect([low, hash, inapplicable]).toEqual([
@@ -169,19 +166,16 @@ ciTest('a walk and its decisions are the same run', () => {
   }
 });
 
-nightlyTest(
-  'timed runs replay as decisions, whether or not clocks stay within their bounds',
-  () => {
-    for (let low = 1; low <= sized({ check: 4, nightly: 400 }); low++) {
-      const seed = { high: 0, low };
-      const wild = { scenario: 'leases', seed, ...strategyNamed('timed')!.draw(seed, 3) };
-      for (const schedule of [byTheClock(low), wild]) {
-        const { schedule: told } = toDecisions(leasing, schedule);
-        expect([low, runSchedule(leasing, told).inapplicable]).toEqual([low, []]);
-      }
+ciTest('timed runs replay as decisions, whether or not clocks stay within their bounds', () => {
+  for (let low = 1; low <= sized(4); low++) {
+    const seed = { high: 0, low };
+    const wild = { scenario: 'leases', seed, ...strategyNamed('timed')!.draw(seed, 3) };
+    for (const schedule of [byTheClock(low), wild]) {
+      const { schedule: told } = toDecisions(leasing, schedule);
+      expect([low, runSchedule(leasing, told).inapplicable]).toEqual([low, []]);
     }
-  },
-);
+  }
+});
 
 describe('every order of events', () => {
   const bounds = { depth: 20, maxStates: 10_000, crashes: 0, proposals: 2, timeouts: 0 };

@@ -11,9 +11,9 @@ import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { sized } from '../tier.ts';
 import { logStreaming } from './log-streaming.ts';
-import { ciTest, nightlyTest } from '../tiered-test.ts';
+import { ciTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 12, nightly: 20_000 });
+const SEEDS = sized(12);
 
 const STRATEGIES = ['timed', 'uniform', 'links', 'macros'] as const;
 
@@ -41,7 +41,7 @@ function broken(peer: Peer, of: (schedule: Schedule) => Schedule): readonly [str
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- undeclared inputs never arrive
 const deaf = { ...logStreaming, name: 'deaf', inputs: [] } as unknown as Peer;
 
-nightlyTest.each(STRATEGIES)('on connections it is safe and recovers: %s', (strategy) => {
+ciTest.each(STRATEGIES)('on connections it is safe and recovers: %s', (strategy) => {
   let told = 0;
   for (let low = 1; low <= SEEDS; low++) {
     const run: RunResult = runSchedule(logStreaming, connected(drawn(strategy, low)));

@@ -51,7 +51,7 @@ describe.each<[string, typeof modernRaft]>([
 
 ciTest('the declaration leaves no alarm', () => {
   const peers = [omitting, ignoringRequests].map(declared);
-  expect(alarmsOf(peers, 1, sized({ check: 20, nightly: 5_000 }), true)).toEqual([]);
+  expect(alarmsOf(peers, 1, sized(20), true)).toEqual([]);
 });
 
 test('a Raft that has the wrong voters is not told so', () => {

@@ -19,10 +19,9 @@ import { lateAnswers } from './late-answers.ts';
 import { hasty, operated } from './operated.ts';
 import { preVoting } from './pre-vote.ts';
 import { terse } from './terse.ts';
-import { nightlyTest } from '../tiered-test.ts';
 
 /** The number of seeds for each of two strategies: timed runs and walks. */
-const SEEDS = sized({ check: 20, nightly: 20_000 });
+const SEEDS = sized(20);
 
 /** Runs `peer` under all faults and returns the coverage; fails at the first alarm. */
 function survey(peer: Peer): TallyReport {
@@ -54,7 +53,7 @@ describe('a peer with the four required members', () => {
   let report: TallyReport | undefined;
   const surveyTerse = () => (report ??= survey(terse));
 
-  nightlyTest('is checked by its view and its writes', () => {
+  test('is checked by its view and its writes', () => {
     const found = surveyTerse();
     for (const name of ['leader-elected', 'suffix-truncated', 'older-term-committed'] as const) {
       expect(found.situations[name]).toBeGreaterThan(ours().situations[name] / 2);
@@ -69,7 +68,7 @@ describe('a peer with the four required members', () => {
 });
 
 describe('a peer that answers proposals three steps later', () => {
-  nightlyTest('serves its clients, and recovers', () => {
+  test('serves its clients, and recovers', () => {
     const found = survey(lateAnswers);
     expect(found.situations['older-term-committed']).toBeGreaterThan(0);
     expect(found.situations['proposal-to-stale-leader']).toBeGreaterThan(0);
@@ -77,13 +76,13 @@ describe('a peer that answers proposals three steps later', () => {
 });
 
 describe('a peer that serves reads and hands its leadership over', () => {
-  nightlyTest('gives clients no stale reads', () => {
+  test('gives clients no stale reads', () => {
     const { cells } = survey(operated);
     expect(cells['leader read']).toBeGreaterThan(SEEDS);
     expect(cells['leader transfer']).toBeGreaterThan(0);
   });
 
-  nightlyTest.each(['timed', 'portfolio', 'uniform'])(
+  test.each(['timed', 'portfolio', 'uniform'])(
     'is caught if it serves stale reads, with the strategy %s',
     (name) => {
       const codes = Array.from({ length: 40 }, (_, i) => {
@@ -96,7 +95,7 @@ describe('a peer that serves reads and hands its leadership over', () => {
     },
   );
 
-  nightlyTest('is caught by an exhaustive search, in the fewest decisions', () => {
+  test('is caught by an exhaustive search, in the fewest decisions', () => {
     const bounds = { depth: 14, maxStates: 100_000, crashes: 0, proposals: 2, timeouts: 3 };
     const { violation } = searchExhaustively(hasty, plainConfig(2, { noop: false }), bounds);
     expect(violation?.property).toBe('Fresh Reads');
@@ -104,7 +103,7 @@ describe('a peer that serves reads and hands its leadership over', () => {
 });
 
 describe('a Raft whose pre-vote carries a term that no server has reached', () => {
-  nightlyTest('reaches the same coverage points as the built-in Raft', () => {
+  test('reaches the same coverage points as the built-in Raft', () => {
     const found = reached(survey(preVoting));
     // Points that the built-in Raft reached only a few times may be missing by chance, and a
     // pre-vote makes elections rarer.

@@ -43,7 +43,7 @@ ciTest.each([
   ['all but one', 5, allButOne],
 ])('a commit by %s of %i passes if it is declared', (_, servers, commitQuorum) => {
   const peer = { ...withQuorum(commitQuorum), commitQuorum };
-  expect(firstViolation(peer, servers, sized({ check: 10, ci: 60, nightly: 5_000 }))).toBeNull();
+  expect(firstViolation(peer, servers, sized(10, 60))).toBeNull();
 });
 
 test.each([
@@ -113,7 +113,7 @@ ciTest('a Raft that keeps two voters passes if it says so, and is told to if not
         ? { state, effects: [{ type: 'requestDropped', id: input.id, leader: 0 }] }
         : modernRaft.step(config, state, input),
   };
-  const seeds = sized({ check: 25, nightly: 2_000 });
+  const seeds = sized(25);
   expect(firstViolation(keepsTwo, 2, seeds)).toMatchObject({
     code: 'not-reconfigured',
     message: expect.stringContaining('minVoters: 2'),

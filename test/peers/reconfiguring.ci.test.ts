@@ -1,3 +1,4 @@
+// @isolated: it mocks modules.
 /** The checker takes the voters from the written configurations, not from what peers count. */
 import { expect, test } from '@jest/globals';
 import { countingHeads } from './counting-heads.ts';
@@ -10,9 +11,8 @@ import type { Bootstrap } from '../../sim/schedule/config.ts';
 import { withLost } from '../../sim/schedule/lost-for-good.ts';
 import { sized } from '../tier.ts';
 import { reconfiguring } from './reconfiguring.ts';
-import { nightlyTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 4, nightly: 10_000 });
+const SEEDS = sized(4);
 
 /** The leader is fixed, so it must restart. Clocks are exact, because there are no elections. */
 function run(low: number, bootstrapOf: (size: number) => Bootstrap | undefined): RunResult {
@@ -30,7 +30,7 @@ function allBut(last: number): number[] {
 
 const everybodyVotes = (): undefined => undefined;
 
-nightlyTest.each<[string, (size: number) => Bootstrap | undefined]>([
+test.each<[string, (size: number) => Bootstrap | undefined]>([
   ['a voter becomes a learner', everybodyVotes],
   ['a learner becomes a voter', (last) => ({ voters: allBut(last), learners: [last] })],
   ['a server from outside becomes a voter', (last) => ({ voters: allBut(last), learners: [] })],

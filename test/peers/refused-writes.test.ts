@@ -25,9 +25,9 @@ import { simulate } from '../../sim/simulate.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { sized } from '../tier.ts';
 import { ignoring, retrying } from './refused-writes.ts';
-import { ciTest, nightlyTest } from '../tiered-test.ts';
+import { ciTest } from '../tiered-test.ts';
 
-const SEEDS = sized({ check: 15, nightly: 10_000 });
+const SEEDS = sized(15);
 
 /** The peers, with their state types erased. */
 const [careful, careless] = [retrying as Peer, ignoring as Peer];
@@ -47,7 +47,7 @@ function refusedIn(results: readonly RunResult[]): number {
 }
 
 describe.each(['timed', 'uniform'])('in runs of %s', (strategy) => {
-  nightlyTest('a peer that writes again raises no alarm, liveness included', () => {
+  ciTest('a peer that writes again raises no alarm, liveness included', () => {
     const results = runs(careful, strategy);
     expect(results.flatMap(({ violation }) => violation?.message ?? [])).toEqual([]);
     expect(refusedIn(results)).toBeGreaterThan(SEEDS / 2);

@@ -15,7 +15,7 @@ import { errorOf } from '../error-of.ts';
 import { sized } from '../tier.ts';
 import { inPlace } from './in-place.ts';
 import { timing, type TimingState } from './timing.ts';
-import { ciTest, nightlyTest } from '../tiered-test.ts';
+import { ciTest } from '../tiered-test.ts';
 
 function drawn(low: number, uncertaintyUs: number | undefined): Schedule {
   const seed = { high: 0, low };
@@ -49,7 +49,7 @@ function placesOf(schedule: Schedule, widthUs: number): number[] {
   return places;
 }
 
-nightlyTest.each([undefined, 200, 2_000_000])('an uncertainty of %p', (uncertaintyUs) => {
+ciTest.each([undefined, 200, 2_000_000])('an uncertainty of %p', (uncertaintyUs) => {
   const widthUs = uncertaintyUs ?? 10_000;
   const places = placesOf(drawn(3, uncertaintyUs), widthUs);
   expect(places.length).toBeGreaterThan(500);
@@ -61,7 +61,7 @@ nightlyTest.each([undefined, 200, 2_000_000])('an uncertainty of %p', (uncertain
 });
 
 ciTest('runs are deterministic', () => {
-  for (let low = 1; low <= sized({ check: 3, nightly: 1_000 }); low++) {
+  for (let low = 1; low <= sized(3); low++) {
     const { hash, violation } = runSchedule(timing, drawn(low, undefined));
     expect([low, violation]).toEqual([low, null]);
     expect(runSchedule(timing, drawn(low, undefined)).hash).toBe(hash);

@@ -8,13 +8,14 @@ import { runSchedule, runToEnd } from '../../sim/run.ts';
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { redefine, replace } from '../../tools/mutants/edits.ts';
 import { VARIANTS } from '../../tools/mutants/second/variants.ts';
-import { runProgramAlone } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { ciTest } from '../tiered-test.ts';
 import { CLASSES } from './classes.ts';
 import { forgetsReads, second } from './peers.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { replaySaved, savedRun } from '../peers/saved.ts';
+import { runInFolder } from '../command-in-folder.ts';
+import { foundRun } from '../found-seed.ts';
 
 const configured = (schedule, changes) => ({
   ...schedule,
@@ -118,8 +119,11 @@ describe('an excuse', () => {
   ciTest('is counted by a passing campaign', async () => {
     const cwd = temporaryFolder();
     writeFileSync(join(cwd, 'peer.ts'), "export { modernRaft as default } from 'raft-sim';");
-    const words = 'fuzz --peer peer.ts --seeds 41..70 --jobs 1';
-    const { code, out } = await runProgramAlone(words.split(' '), { cwd });
+    const fuzz = (seed) =>
+      runInFolder(`fuzz --peer peer.ts --seeds ${seed} --jobs 1`.split(' '), { cwd });
+    const { code, out } = await foundRun('an excuse', 300, fuzz, (ended) =>
+      /excused\s+an\s+unanswered/.test(ended.out),
+    );
     expect([code, out]).toEqual([
       0,
       expect.stringMatching(/recovery\s+\(excused\s+an\s+unanswered\s+read/),

@@ -164,23 +164,18 @@ const GOES_BACK =
 const ONLY_FOR_NEW_ENTRIES = `if (reply.nextIndex === 1 && matchIndex < state.log.length) setProgress(state, from, { matchIndex, nextIndex: 1 });
   else ${GOES_BACK}`;
 
-/** Each has a seed of `adaptive-5` that it fails. */
+/** The default scenario finds each. */
 export const FAULTY = {
-  'a leader that never goes below its match index': [async () => declaring(await template()), 2],
-  'a leader that does so only for new entries': [
-    async () => declaring(await template([GOES_BACK, ONLY_FOR_NEW_ENTRIES])),
-    2,
-  ],
-  'a leader that sends it no snapshot': [
-    () =>
-      rejoining(second(), (old, { snapshot }) => ({
-        ...old,
-        matchIndex: snapshot.index,
-        nextIndex: snapshot.index + 1,
-      })),
-    15,
-  ],
-  'a class': [() => hostClass(ASYNC_CLASS, []), 2],
-  'a class that stores nothing': [() => hostClass(ASYNC_CLASS, IN_MEMORY, { restarts: false }), 2],
-  'a program': [() => hostProgram(), 2],
+  'a leader that never goes below its match index': async () => declaring(await template()),
+  'a leader that does so only for new entries': async () =>
+    declaring(await template([GOES_BACK, ONLY_FOR_NEW_ENTRIES])),
+  'a leader that sends it no snapshot': () =>
+    rejoining(second(), (old, { snapshot }) => ({
+      ...old,
+      matchIndex: snapshot.index,
+      nextIndex: snapshot.index + 1,
+    })),
+  'a class': () => hostClass(ASYNC_CLASS, []),
+  'a class that stores nothing': () => hostClass(ASYNC_CLASS, IN_MEMORY, { restarts: false }),
+  'a program': () => hostProgram(),
 };

@@ -1,6 +1,6 @@
 /** A follower that comes back empty, and a server that dies in silence, fail the faulty Rafts and no correct one. */
 import { resolve } from 'node:path';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { run } from '../../api/run.ts';
 import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
 import { hostRaft, wasmPeer } from '../../host/index.ts';
@@ -11,7 +11,7 @@ import { second } from '../recovery/peers.ts';
 import { errorOf } from '../error-of.ts';
 import { hasPython } from '../python.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { leading, sized } from '../tier.ts';
+import { sized } from '../tier.ts';
 import {
   awaitingAllVotes,
   CLASSES,
@@ -21,66 +21,62 @@ import {
   pythonRaft,
   rejoiningProgram,
 } from './peers.ts';
-
-jest.setTimeout(1_800_000);
+import { foundRun } from '../found-seed.ts';
 
 const scenario = 'adaptive-5';
 
-/** Runs the seeds up to `last`, which must pass, and returns how many have met each fault. */
-function meetingsOf(peer, last, options = {}) {
-  const met = { emptied: 0, silent: 0 };
-  for (let seed = 1; seed <= last; seed++) {
-    const { schedule, verdict, violation } = run(peer, { scenario, seed, ...options });
-    expect([seed, verdict, violation?.message]).toEqual([seed, 'pass', undefined]);
+const SITUATIONS = {
+  'an emptied follower': ({ ledger }) => ledger.emptiedFollower > 0,
+  'a silent server': ({ nodes }, { config }) =>
+    config.silentServers === true && nodes.some(({ id, up }) => id > 0 && !up),
+};
+
+/** Expects a pass of a seed that meets the situation, and of a sample of others. */
+function expectSurvival(name, peer, situation = 'an emptied follower', options = {}) {
+  const runOf = (seed) => run(peer, { scenario, seed, ...options });
+  const meeting = foundRun(`${situation}: ${name}`, 200, runOf, ({ schedule }) => {
     const simulation = simulate({ peer, ...schedule });
     simulation.run();
-    met.emptied += Number(simulation.ledger.emptiedFollower > 0);
-    met.silent += Number(
-      schedule.config.silentServers === true &&
-        simulation.nodes.some(({ id, up }) => id > 0 && !up),
-    );
-  }
-  return met;
+    return SITUATIONS[situation](simulation, schedule);
+  });
+  const others = Array.from({ length: sized(1) }, (_, at) => runOf(at + 1));
+  for (const { schedule, verdict, violation } of [meeting, ...others])
+    expect([schedule.seed, verdict, violation?.message]).toEqual([
+      schedule.seed,
+      'pass',
+      undefined,
+    ]);
 }
 
-test.each(leading(Object.keys(PURE), 0, 3))('%s rejoins', (name) => {
-  // A Raft with a clock gets only timed runs, which seldom empty a disk. The first such seed is 34.
-  const check = name === 'a Raft with leases on a clock' ? 34 : 10;
-  expect(meetingsOf(PURE[name](), sized({ check, nightly: 2_000 })).emptied).toBeGreaterThan(0);
-});
-
-test.each(Object.keys(CLASSES))('%s rejoins', async (name) => {
-  expect(
-    meetingsOf(await CLASSES[name](), sized({ check: 2, nightly: 200 })).emptied,
-  ).toBeGreaterThan(0);
-});
-
-test('a program rejoins', async () => {
-  expect(
-    meetingsOf(await rejoiningProgram(), sized({ check: 2, nightly: 100 })).emptied,
-  ).toBeGreaterThan(0);
-});
+test.each(Object.entries({ ...PURE, ...CLASSES, 'a program': rejoiningProgram }))(
+  '%s rejoins',
+  async (name, make) => {
+    expectSurvival(name, await make());
+  },
+);
 
 (hasPython ? describe : describe.skip)('a process', () => {
-  test('rejoins', () => {
-    const met = meetingsOf(pythonRaft(), sized({ check: 2, nightly: 200 }));
-    expect(met.emptied).toBeGreaterThan(0);
-  });
+  test('rejoins', () => expectSurvival('a process', pythonRaft()));
 });
 
 test('a program that waits briefly for all votes survives a silent server', async () => {
-  const met = meetingsOf(await awaitingAllVotes(100), sized({ check: 4, nightly: 100 }), {
-    servers: 3,
-  });
-  expect(met.silent).toBeGreaterThan(0);
+  expectSurvival('a program', await awaitingAllVotes(100), 'a silent server', { servers: 3 });
 });
+
+const failureOf = (name, peer, options = {}) =>
+  foundRun(
+    name,
+    100,
+    (seed) => run(peer, { scenario, seed, ...options }),
+    ({ violation }) => violation !== null,
+  );
 
 const wasm = () => wasmPeer({ module: resolve('examples/wasm/raft.wasm'), rejoinsEmpty: true });
 
-test.each([...leading(Object.entries(FAULTY), 0, 5), ['WebAssembly', [wasm, 2]]])(
+test.each(Object.entries({ ...FAULTY, WebAssembly: wasm }))(
   'the report names the emptied disk of %s',
-  async (_, [make, seed]) => {
-    const { violation } = run(await make(), { scenario, seed });
+  async (name, make) => {
+    const { violation } = failureOf(name, await make());
     expect([violation.property, violation.notes.map(({ code }) => code)]).toEqual([
       'Liveness After Heal',
       expect.arrayContaining(['emptied-follower']),
@@ -89,7 +85,7 @@ test.each([...leading(Object.entries(FAULTY), 0, 5), ['WebAssembly', [wasm, 2]]]
 );
 
 test('a note gives the match index that a leader has kept for the emptied follower', () => {
-  const { violation } = run(declaring(second()), { scenario, seed: 1 });
+  const { violation } = failureOf('a kept match index', declaring(second()));
   expect(violation.notes[0]).toEqual({
     code: 'stale-match',
     text: expect.stringMatching(
@@ -107,7 +103,7 @@ test('a shrunk run keeps the steps that make its empty disk safe', async () => {
     return correct.step(config, state, input);
   };
   const peer = { ...correct, step };
-  const { best } = shrink(peer, run(peer, { scenario, seed: 2, servers: 3 }).schedule, 300);
+  const { best } = shrink(peer, failureOf('a lost log', peer, { servers: 3 }).schedule, 300);
   expect(best.decisions).toContainEqual(expect.objectContaining({ do: 'restart', empty: true }));
   expect(runSchedule(peer, best.schedule)).toMatchObject({
     violation: { code: 'threw' },

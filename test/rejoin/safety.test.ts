@@ -12,6 +12,7 @@ import { errorOf } from '../error-of.ts';
 import { second } from '../recovery/peers.ts';
 import { violationIn } from '../violation-in.ts';
 import { declaring, PURE } from './peers.ts';
+import { foundRun } from '../found-seed.ts';
 
 const PEER = declaring(raft);
 
@@ -157,9 +158,16 @@ const hidingLeader = (role) => (state) => {
 
 test('a leader need not show itself as the leader', () => {
   const peer = PURE['a Raft with leases']();
-  const { verdict } = run(
-    { ...peer, view: hidingLeader('leader') },
-    { scenario: 'adaptive-5', seed: 32 },
+  const hiding = { ...peer, view: hidingLeader('leader') };
+  const { verdict } = foundRun(
+    'an emptied follower',
+    200,
+    (seed) => run(hiding, { seed }),
+    ({ schedule }) => {
+      const simulation = simulate({ peer: hiding, ...schedule });
+      simulation.run();
+      return simulation.ledger.emptiedFollower > 0;
+    },
   );
   expect(verdict).toBe('pass');
 });

@@ -1,18 +1,25 @@
 /** The reports of a start that fails and of a request that is swallowed, from the command line. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, jest, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { writeScaffold } from '../../cli/commands/init/scaffold.ts';
-import { runProgramAlone } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-
-jest.setTimeout(120_000);
+import { runInFolder } from '../command-in-folder.ts';
+import { foundSeed } from '../found-seed.ts';
+import { runProgramAlone } from '../program.ts';
 
 let cwd;
 /** The template's wal.ts. */
 let original;
-const run = async (words) => (await runProgramAlone(words.split(' '), { cwd })).out;
-const fuzz = (peer, seed) => run(`fuzz --peer ${peer} --seeds ${seed} --jobs 1`);
+const run = async (words) => (await runInFolder(words.split(' '), { cwd })).out;
+
+/** Returns the report of a recorded seed, whose run without shrinking must show `situation`. */
+async function fuzz(name, peer, situation = /VIOLATION/, start = runInFolder) {
+  const words = (low) => `fuzz --peer ${peer} --seeds ${low} --jobs 1`;
+  const shows = async (low) => situation.test(await run(`${words(low)} --no-shrink`));
+  const seed = await foundSeed(name, 100, shows);
+  return (await start(words(seed).split(' '), { cwd })).out;
+}
 
 beforeAll(() => {
   cwd = temporaryFolder();
@@ -32,7 +39,7 @@ export default { ...raft, name: '${name}', ${members} };`;
 test.each([
   ['at once', ''],
   ['after a timer', 'await new Promise((resolve) => setTimeout(resolve, 1));'],
-])('a start that throws %s names the function that has thrown', async (_, wait) => {
+])('a start that throws %s names the function that has thrown', async (name, wait) => {
   const count = `count({ log }: Saved) {
     if (log.length > 0) throw new Error('no index');
   }`;
@@ -40,7 +47,7 @@ test.each([
     .replace('await this.read();', `$&\n${wait}\nthis.count(saved);`)
     .replace('  saveVote(', `${count}\n$&`);
   writeFileSync(join(cwd, 'wal.ts'), text);
-  expect(await fuzz('wal-peer.ts', 1)).toMatch(/ {2}fails to start\s+count wal\.ts:\d+/);
+  expect(await fuzz(name, 'wal-peer.ts')).toMatch(/ {2}fails to start\s+count wal\.ts:\d+/);
 });
 
 test('a class that exits at its start gets the history of its disk, and no advice to throw', async () => {
@@ -57,7 +64,7 @@ test('a class that exits at its start gets the history of its disk, and no advic
 $&`,
     );
   writeFileSync(join(cwd, 'wal.ts'), text);
-  const out = await fuzz('wal-peer.ts', 1);
+  const out = await fuzz('an exit', 'wal-peer.ts', /process\.exit was called/);
   expect(out).toMatch(
     /^ {2}Files {6}it takes a power loss, not only a kill\n {2}Note {7}This failure needs a power loss.*\n.*\n\nHistory of the disk/m,
   );
@@ -73,7 +80,7 @@ test('a server whose start threw is down, and a note on only the original run is
     return raft.init(config, disk);
   }`;
   const peer = writePeer('unreadable', 'raft', init);
-  const out = await fuzz(peer, 2);
+  const out = await fuzz('a note', peer, /^ {2}Note/m);
   expect(out.match(/^ {2}(?:Note|Original|Rule)/gm)).toEqual(['  Rule', '  Original']);
   expect(out).toMatch(
     /STARTS from its disk(?:, and throws|; n1 throws Error: unreadable, at \S+)\n\n/,
@@ -99,13 +106,18 @@ function step(config, state, input) {
   }
   return finish(raft.step(config, state, input));
 }`;
-  const out = await fuzz(writePeer('swallows', 'raft', 'step', functions), 5);
+  const out = await fuzz(
+    'a swallowed request',
+    writePeer('swallows', 'raft', 'step', functions),
+    /gives no answer as follower/,
+    runProgramAlone,
+  );
   expect(out).toMatch(/gives no answer as follower\s+onPropose swallows\.mjs:3/);
 });
 
 test('a failure of the recovery names what its operator has asked for', async () => {
   const step = `step: (config, state, input) =>
     input.type === 'transfer' ? { state, effects: [] } : raft.step(config, state, input)`;
-  const out = await fuzz(writePeer('deaf', 'modernRaft', step), '1..20');
+  const out = await fuzz('an ignored transfer', writePeer('deaf', 'modernRaft', step));
   expect(out.replaceAll('\n', ' ')).toMatch(/An operator asks: [^.]*transfer to n\d/);
 });

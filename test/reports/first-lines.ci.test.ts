@@ -1,3 +1,4 @@
+// @isolated: it needs the real tracer.
 /** Every entry point tells a violation once, and names a function within five lines of the headline. */
 // oxlint-disable-next-line import/no-unassigned-import -- it must precede the other imports
 import '../with-tracing.ts';
@@ -5,17 +6,16 @@ import '../with-tracing.ts';
 import '../../node.ts';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { fuzz } from '../../api/fuzz.ts';
 import { expectSafe, runs } from '../../api/property/index.ts';
 import { ASYNC_CLASS, hostEdited } from '../../host/class/testing.ts';
 import { checkProperty } from '../check-property.ts';
-import { runProgramAlone } from '../program.ts';
+import { seedWithoutHeal } from '../without-heal.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { editedRaft } from './peers.ts';
-
-jest.setTimeout(120_000);
+import { runProgramAlone } from '../program.ts';
 
 function expectFirst(report, name = '\\w+') {
   expect(report.match(/^ {2}(?:Violation|Look at) /gm)).toHaveLength(2);
@@ -58,8 +58,8 @@ test('so is a class that fails without faults', async () => {
   const peer = await hostEdited(cwd, ASYNC_CLASS, [['rpc: call,', 'rpc: async () => id(),']]);
   copyFileSync('examples/class/peer.ts', join(cwd, 'peer.ts'));
   expectFirst(await printed(cwd, 'fuzz --peer peer.ts --jobs 1'));
-  // This seed has no heal phase, so that only the run without faults fails.
-  expectFirst(fuzz(peer, { servers: 2, seeds: [34] }).failures[0].withoutFaults);
+  // Only the run without faults fails.
+  expectFirst(fuzz(peer, { servers: 2, seeds: [seedWithoutHeal(peer)] }).failures[0].withoutFaults);
   const anyRun = runs(peer, { failures: temporaryFolder() });
   expectFirst((await checkProperty(fc.property(anyRun, expectSafe))).errorInstance.message);
 });

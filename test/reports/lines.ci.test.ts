@@ -1,3 +1,4 @@
+// @isolated: it needs the real tracer.
 /** Whole reports with the user's functions, for a pure peer and for a class. */
 // oxlint-disable-next-line import/no-unassigned-import -- it must precede the other imports
 import '../with-tracing.ts';

@@ -1,8 +1,7 @@
-// @isolated: it waits for processes, which would hold up a batch.
 /** A report names the option that leaves out power losses or silent servers if, and only if, its failure needs them. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { expectSafe, simulate } from '../../api/property/index.ts';
 import { fuzz } from '../../node.ts';
 import { findOptOuts } from '../../record/cause/opt-outs.ts';
@@ -11,11 +10,10 @@ import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { unsyncedClass, unsyncedProgram } from '../guests/unsynced.ts';
 import { edited, hostVariant, STORING, WITHOUT_EXPRESS } from '../http/programs.ts';
-import { PACKAGE, runProgramAlone } from '../program.ts';
+import { PACKAGE } from '../program.ts';
 import { awaitingAllVotes } from '../rejoin/peers.ts';
 import { writeFiles } from '../write-files.ts';
-
-jest.setTimeout(300_000);
+import { runInFolder } from '../command-in-folder.ts';
 
 const timed = (config, faults = []) => ({
   scenario: 'calm',
@@ -102,7 +100,7 @@ describe('the way out is named', () => {
       'adapter.ts': edited('adapter.ts'),
       'peer.ts': edited('peer.ts', [', restarts: false', '']),
     });
-    const raftSim = (words) => runProgramAlone(`${words} --peer peer.ts`.split(' '), { cwd });
+    const raftSim = (words) => runInFolder(`${words} --peer peer.ts`.split(' '), { cwd });
     const found = await raftSim(
       'fuzz --runs 30 --servers 3 --jobs 1 --no-shrink --reporter console --reporter junit=r.xml',
     );

@@ -1,4 +1,4 @@
-/** Every rewrite of a user's code must leave its results as they are in plain Node. @isolated */
+/** Every rewrite of a user's code must leave its results as they are in plain Node. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';

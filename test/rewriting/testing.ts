@@ -1,8 +1,7 @@
 /** Runs a module in each form in which the simulator runs a user's code, and in plain Node. */
 import { execFileSync } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { afterAll } from '@jest/globals';
+import { writeFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
 import { countedGuest } from '../../host/bundle/counters.ts';
 import { bundleGuest, registerBundle } from '../../host/bundle/bundle.ts';
 import { nodeRealms } from '../../host/realm/node-realm.ts';
@@ -12,13 +11,6 @@ import type { ProbeChannel } from '../../lib/probes.ts';
 import { STEP_PROMISE } from '../../lib/node/step-promise-key.ts';
 import { copyWithCounters } from '../../project/config/counted-module.ts';
 import { transpile } from '../../project/config/transpile.ts';
-
-/** The folder of transpiled modules, which the product removes only when the process exits. */
-let transpiled: string | undefined;
-
-afterAll(() => {
-  if (transpiled !== undefined) rmSync(transpiled, { recursive: true, force: true });
-});
 
 const RUN_MODULES = `
   globalThis[Symbol.for('${STEP_PROMISE}')] = Promise;
@@ -49,7 +41,6 @@ export async function asPurePeer(file: string): Promise<unknown[]> {
   const urls: string[] = [];
   for (const isStepped of [false, true]) {
     const module = await transpile(file, isStepped);
-    transpiled = fileURLToPath(new URL('..', module.url));
     urls.push(module.url, copyWithCounters(module, false).url);
     requireCounters(file);
   }

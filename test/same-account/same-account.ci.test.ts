@@ -4,9 +4,10 @@ import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { hostWithheld, WITHHELD_RUN } from '../generated-classes/withheld.ts';
-import { PACKAGE, runProgramAlone } from '../program.ts';
+import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { writeFiles } from '../write-files.ts';
+import { runInFolder } from '../command-in-folder.ts';
 
 const IMPORTS = `import { breach, defineConfig, invariant, raft } from 'raft-sim';
   import { hostRaft } from 'raft-sim/host';`;
@@ -85,7 +86,7 @@ beforeAll(async () => {
   await hostWithheld(cwd);
   const args = ['library.mjs', ...Object.keys(CASES)];
   accounts = JSON.parse(execFileSync(process.execPath, args, { cwd, encoding: 'utf8' }));
-}, 120_000);
+});
 
 const unwrapped = (text: string) => text.replaceAll(/\n {12,}/g, ' ');
 
@@ -104,7 +105,7 @@ const namesOf = (gaps) => gaps.map((gap) => gap.replaceAll(/\d+/g, 'N'));
 test.each(Object.entries(CASES))('the configuration %s', async (name, [, verdict, expected]) => {
   const { seeds, summary, property, accepting } = accounts[name];
   const shared = `--config ${name}.config.mjs --servers 3 --verbose`;
-  const commandOf = (words: string) => runProgramAlone(`${words} ${shared}`.split(' '), { cwd });
+  const commandOf = (words: string) => runInFolder(`${words} ${shared}`.split(' '), { cwd });
   const list = seeds.toSorted((a, b) => a - b).join(',');
   const command = await commandOf(`fuzz --jobs 1 --no-shrink --seeds ${list}`);
   const replay = await commandOf(`replay ${seeds.at(-1)}`);
@@ -137,7 +138,7 @@ test('a withheld violation leaves crash points and a regression incomplete', asy
     'crash-points saved/withheld.json --limit 1',
     'fuzz --regressions saved --runs 1 --servers 3',
   ]) {
-    const { code, out } = await runProgramAlone(
+    const { code, out } = await runInFolder(
       `${words} --jobs 1 --config withheld.config.mjs`.split(' '),
       { cwd },
     );

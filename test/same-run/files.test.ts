@@ -10,11 +10,11 @@ import { keyValue, modernRaft, raft, runSchedule, scenarioNamed } from '../../in
 import { CALM_CONFIG } from '../../sim/schedule/config.ts';
 import { Recording } from '../../record/recording.ts';
 import { run as cli } from '../command-line.ts';
-import { runProgramAlone } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { ciTest } from '../tiered-test.ts';
 import { writeFiles } from '../write-files.ts';
 import { MUTATES, template, templateModule, VOTES_BY_OPTION } from './peers.ts';
+import { runInFolder } from '../command-in-folder.ts';
 
 const config = { ...CALM_CONFIG, peers: 3, durationUs: 600_000, healAtUs: 600_000 };
 const MINE = { scenario: 'mine', seed: 1, config, faults: [] };
@@ -133,7 +133,7 @@ ciTest('the file of a search holds the configured options', async () => {
   const path = join(folder, 'found.json');
   const flags = '--depth 6 --crashes 0 --proposals 0 --config'.split(' ');
   expect(
-    await runProgramAlone(['search', ...flags, join(folder, 'config.ts'), '-o', path]),
+    await runInFolder(['search', ...flags, join(folder, 'config.ts'), '-o', path]),
   ).toMatchObject({ code: 1 });
   const peer = { ...(await template(VOTES_BY_OPTION)), options };
   expect(runSchedule(peer, schedulesFrom(path)[0])).toMatchObject({

@@ -2,27 +2,55 @@
 import { rmSync, cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { Team } from './team.ts';
+import { loadExport } from '../edited-peers.ts';
+import { firstAlarm, foundAlarm } from '../first-alarm.ts';
+import { SWITCHED_RAFT, Team } from './team.ts';
 import { parseJournal, printJournal } from '../../campaign/journal/file.ts';
 import { fuzzKind } from '../../campaign/kinds/fuzz/definition.ts';
 import { packageVersion } from '../../lib/node/package-version.ts';
+import { foundSeed } from '../found-seed.ts';
+import { runProgramAlone } from '../program.ts';
 
 const ending = (code, text = '') => ({ code, out: expect.stringContaining(text) });
 const silentPass = () => ({ code: 0, out: expect.not.stringContaining('Warning') });
+
+const make = loadExport([SWITCHED_RAFT], 'make', []);
+
+/** The run of this seed reaches the endless loop, which throws here instead. */
+function seedThatHangs() {
+  const peer = loadExport([SWITCHED_RAFT], 'make', [['for (;;);', "throw new Error('spins');"]])(
+    'spins',
+  );
+  return foundAlarm('a hang', 5_000, peer).seed;
+}
+
+/** After the edit `noop`, the seed passes although the bug is still there. */
+function seedOfOldReply() {
+  const [before, after] = [make('oldReplyFits'), make('oldReplyFits noop')];
+  const shows = (seed) =>
+    firstAlarm(before, 1, seed) !== null && firstAlarm(after, 1, seed) === null;
+  return foundSeed('a failure that only its shrunk run shows', 5_000, shows);
+}
+
+/** The commands run in this process, so a journal needs another owner that has ended. */
+const ENDED = { pid: process.pid, started: '0' };
 
 /** Leaves a result as a kill during its reports would. */
 function reopen(team, isWanted, folder = 'campaigns') {
   for (const name of readdirSync(join(team.cwd, folder)).filter((it) => it.endsWith('.journal'))) {
     const journal = JSON.parse(team.read(`${folder}/${name}`));
     if (isWanted(journal))
-      team.write(`${folder}/${name}`, JSON.stringify({ ...journal, isReporting: true }));
+      team.write(
+        `${folder}/${name}`,
+        JSON.stringify({ ...journal, owner: ENDED, isReporting: true }),
+      );
   }
 }
 
 test('a nightly campaign remembers a hang until its seed ends, and still runs new seeds', async () => {
-  const team = new Team('spins');
+  const team = new Team('spins', runProgramAlone);
   const night = (more) => team.run(`fuzz --since campaigns --patience 3s ${more}`);
-  const first = await night('--seeds 1045.. --time 60s');
+  const first = await night(`--seeds ${seedThatHangs()}.. --time 60s`);
   const [seed] = /adaptive-5:\d+/.exec(first.out);
   expect(first.code).toBe(5);
   reopen(team, () => true);
@@ -50,11 +78,12 @@ test('a nightly campaign remembers a hang until its seed ends, and still runs ne
 
 test('a failure that only its shrunk run shows is seen by --since, its --resume, and --last-failed in a clone', async () => {
   const [team, clone] = [new Team('oldReplyFits'), new Team('oldReplyFits noop')];
-  await team.run('fuzz --since campaigns --seeds 1388.. --max-failures 1');
+  const seed = seedOfOldReply();
+  await team.run(`fuzz --since campaigns --seeds ${seed}.. --max-failures 1`);
   cpSync(join(team.cwd, 'campaigns'), join(clone.cwd, 'failures'), { recursive: true });
   team.edit('oldReplyFits noop');
   const night = 'fuzz --since campaigns --time 100ms --no-shrink';
-  const unfixed = ending(1, 'adaptive-5:1388 in an earlier campaign');
+  const unfixed = ending(1, `adaptive-5:${seed} in an earlier campaign`);
   expect(await team.run(night)).toMatchObject(unfixed);
   reopen(team, ({ done }) => done.failures.length === 0);
   expect(await team.run('fuzz --resume --failures campaigns --no-shrink')).toMatchObject(unfixed);
@@ -62,7 +91,7 @@ test('a failure that only its shrunk run shows is seen by --since, its --resume,
   expect(await team.run('merge out --no-shrink --reporter junit')).toMatchObject(unfixed);
   for (const name of readdirSync(join(team.cwd, 'out')))
     if (name.endsWith('.json')) rmSync(join(team.cwd, 'out', name));
-  const carried = ending(1, 'adaptive-5:1388 of an earlier campaign still violates');
+  const carried = ending(1, `adaptive-5:${seed} of an earlier campaign still violates`);
   reopen(team, () => true, 'out');
   expect(await team.run('fuzz --resume --failures out --reporter junit')).toMatchObject(carried);
   team.edit('noop');
@@ -179,7 +208,7 @@ test('a result that was killed during its reports, or before its first seed, blo
   await team.run(shard);
   const named = (end) => readdirSync(join(team.cwd, 'out')).find((it) => it.endsWith(end));
   const journal = parseJournal(team.read(`out/${named('.journal')}`), 'out', fuzzKind);
-  const empty = { ...journal, ended: false, state: fuzzKind.emptyState };
+  const empty = { ...journal, owner: ENDED, ended: false, state: fuzzKind.emptyState };
   team.write('early/a.journal', printJournal(fuzzKind, empty));
   reopen(team, () => true, 'out');
   expect((await team.run(`save out/${named('.json')} --as bug`)).code).toBe(0);

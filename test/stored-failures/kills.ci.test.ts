@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { Sequence } from '../../sim/random/choose.ts';
 import { ended, runProgramAlone, startProgram } from '../program.ts';
-import { tierOf, leading } from '../tier.ts';
+import { leading, sized } from '../tier.ts';
 import { Team } from './team.ts';
 
 const REPORTS = '--reporter console --reporter json=r.json --reporter junit=r.xml --report pages';
@@ -45,12 +45,11 @@ function reportsOf(team, { code, out }) {
 }
 
 const random = new Sequence({ high: 0, low: 1 }, 'kills');
-const IS_WHOLE = tierOf() === 'nightly';
 
 describe.each(leading(['--max-failures 1', '--max-failures 2 --results failures'], 1, 1))(
   'fuzz %s',
   (options) => {
-    const stages = Object.keys(STAGES).flatMap((it) => (IS_WHOLE ? [it, it, it, it, it] : [it]));
+    const stages = Object.keys(STAGES).flatMap((it) => Array(sized(1)).fill(it));
     const command = `fuzz --runs 80 ${options} ${REPORTS}`;
     const SWITCHES = 'voteCleared figure8';
     let expected;

@@ -15,14 +15,13 @@ import { subjectOf } from '../../api/run.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { loadExport } from '../edited-peers.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { tierOf } from '../tier.ts';
+import { leading } from '../tier.ts';
 import { SWITCHED_RAFT, Team } from './team.ts';
 
 const [make, BUGS, SINGLE_EDITS] = ['make', 'BUGS', 'EDITS'].map((name) =>
   loadExport([SWITCHED_RAFT], name, []),
 );
 const EDITS = [...SINGLE_EDITS, 'beat timeout field noop prevote'];
-const IS_WHOLE = tierOf() === 'nightly';
 
 const outcome = (fails, warns) => (fails ? 'fails' : warns ? 'warns' : 'silent');
 
@@ -94,14 +93,14 @@ async function outcomesOf(source, switches) {
 
 const cases = [];
 
-test.each(IS_WHOLE ? BUGS : ['oldVote', 'voteCleared'])(
+test.each(leading([...new Set(['oldVote', 'voteCleared', ...BUGS])], 0, 2))(
   '%s never passes in silence, and its repair never fails',
   async (bug: string) => {
     const team = new Team(bug);
     expect((await team.run('fuzz --since campaigns --max-failures 1 --time 10m')).code).toBe(1);
     const folder = join(team.cwd, 'campaigns');
     const wrong = [];
-    for (const edit of IS_WHOLE ? EDITS : ['rename', 'prevote', 'batch']) {
+    for (const edit of leading([...new Set(['rename', 'prevote', 'batch', ...EDITS])], 0, 3)) {
       const [faulty, repaired] = [
         await outcomesOf(folder, `${bug} ${edit}`),
         await outcomesOf(folder, edit),
@@ -116,5 +115,5 @@ test.each(IS_WHOLE ? BUGS : ['oldVote', 'voteCleared'])(
 
 test.each(['since', 'lastFailed', 'property'])('%s repeats most of those cases', (entry) => {
   const { length } = cases.filter((each) => each[entry] === 'fails');
-  expect(length).toBeGreaterThanOrEqual(IS_WHOLE ? 170 : 6);
+  expect(length).toBeGreaterThanOrEqual(Math.floor(0.75 * cases.length));
 });

@@ -7,8 +7,8 @@ import { sized } from '../../test/tier.ts';
 import { OF_CLASS_TEMPLATE, OF_PURE_TEMPLATE, OF_SECOND } from './designs.ts';
 import { replaySaved } from '../../test/peers/saved.ts';
 
-const SEEDS = sized({ check: 10, nightly: 1_000 });
-const CLASS_SEEDS = sized({ check: 4, nightly: 200 });
+const SEEDS = sized(10);
+const CLASS_SEEDS = sized(4);
 
 /** The reply to a snapshot says only that it has arrived. */
 const claims = ({ term }, _from, _to, request) =>

@@ -14,7 +14,7 @@ import { emptySchedule } from './empty.ts';
 import type { ScheduleOptions } from './options.ts';
 import { schedules } from './schedules.ts';
 import { leading, sized } from '../../../test/tier.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const OPTIONS: readonly ScheduleOptions[] = [
   {},
@@ -149,7 +149,7 @@ describe('the shrunk schedule', () => {
     }
   });
 
-  nightlyTest.each(OPTIONS)('is valid and plain at every step: %j', async (options) => {
+  ciTest.each(OPTIONS)('is valid and plain at every step: %j', async (options) => {
     const seen: Schedule[] = [];
     // Values fail at random, so shrinking takes many paths.
     let random = 1;
@@ -159,7 +159,7 @@ describe('the shrunk schedule', () => {
       // Shrinking must not always jump to a schedule without faults.
       return random % 3 !== 0 || schedule.faults.length < seen.length % 3;
     };
-    for (let seed = 1; seed <= sized({ check: 8, nightly: 20 }); seed++) {
+    for (let seed = 1; seed <= sized(8); seed++) {
       await checkProperty(fc.property(schedules(options), isFine), { seed });
     }
     expect(seen.length).toBeGreaterThan(100);

@@ -11,7 +11,7 @@ import {
 import { readSchedule } from '../../../project/files/read-schedule.ts';
 import { compare, replay } from '../../failures/replay.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const failuresDirectory = temporaryFolder();
 
@@ -39,7 +39,7 @@ function search(
 }
 
 describe('a search of crash points', () => {
-  nightlyTest('finds nothing wrong with correct servers', async () => {
+  ciTest('finds nothing wrong with correct servers', async () => {
     const result = await search('crashes', 1);
     expect(result).toMatchObject({ failures: [], furtherFailures: 0, limited: 0, error: null });
     expect(result.endedBy).toBe('done');
@@ -67,7 +67,7 @@ describe('a search of crash points', () => {
     expect(readdirSync(failuresDirectory)).toHaveLength(seen.length);
   });
 
-  nightlyTest('stops at the requested number of failures, and at the limit', async () => {
+  ciTest('stops at the requested number of failures, and at the limit', async () => {
     const first = await search('bug-wiped-disk', 1, { maxFailures: 1 });
     expect(first.failures).toHaveLength(1);
     expect(first.endedBy).toBe('failures');
@@ -77,7 +77,7 @@ describe('a search of crash points', () => {
     expect(cut.different).toBeGreaterThan(7);
   });
 
-  nightlyTest('does not count a violation of the base run as a finding', async () => {
+  ciTest('does not count a violation of the base run as a finding', async () => {
     const schedule = drawn(scenarioNamed('canary')!, 2, 5);
     const changes = { schedule, maxDecisions: undefined, limit: 10 };
     const result = await search('canary', 2, changes);

@@ -29,14 +29,14 @@ import { fuzzKind } from './definition.ts';
 import { thisProcess } from '../../journal/ownership.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { leading, sized } from '../../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 let directory: string;
 beforeEach(() => {
   directory = temporaryFolder();
 });
 
-const MUTANTS = sized({ check: 100, nightly: 5_000 });
+const MUTANTS = sized(100);
 
 /** The fields that must be equal. */
 function essence({ failures: _failures, elapsedMs: _time, ...rest }: FuzzOutcome): unknown {
@@ -67,7 +67,7 @@ describe('an interrupted campaign', () => {
     }
   });
 
-  nightlyTest('resumes with its remaining time', async () => {
+  ciTest('resumes with its remaining time', async () => {
     const timed = { ...request, timeMs: 40 };
     const states: FuzzState[] = [];
     await campaign((state) => states.push(state), directory, undefined, timed);

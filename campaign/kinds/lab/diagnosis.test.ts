@@ -5,7 +5,7 @@ import forgetful from '../../../lab/examples/figure-2-raft.ts';
 import type { MakeRaft } from '../../../lab/api/api.ts';
 import { classSubject } from '../../../project/lab/subject.ts';
 import { Steps } from '../../../record/cause/steps.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 import { toSeed } from '../../engine/seeds.ts';
 import { diagnoseLabFailure, type LabDiagnosis } from './diagnosis.ts';
 import { registeredTest } from './runs.ts';
@@ -32,7 +32,7 @@ test("a server's first start is no restart", async () => {
   expect(steps.ids.flatMap((id) => steps.restartOf(id) ?? [])).toEqual([]);
 });
 
-nightlyTest('a failure that only an invariant sees leaves the grade unaffected', async () => {
+ciTest('a failure that only an invariant sees leaves the grade unaffected', async () => {
   const { passesCourse } = await diagnose(voteResetByAppendEntries, 'TestManyElections2A', 4n);
   expect(passesCourse).toBe(true);
 });

@@ -5,7 +5,7 @@ import { labTestNamed } from '../../../lab/suite/index.ts';
 import type { Peer } from '../../../contract/peer.ts';
 import { createRaftPeer, raft } from '../../../raft/index.ts';
 import { RaftSimError } from '../../../lib/errors.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 import { chunkAt, workersFor, chunkedKind, type Chunk } from '../../engine/chunk.ts';
 import { MAX_SEED } from '../../engine/seeds.ts';
@@ -197,7 +197,7 @@ describe('a lab campaign', () => {
     expect(endedBy).toBe('error');
   });
 
-  nightlyTest('counts runs that reach a limit separately from failures', async () => {
+  ciTest('counts runs that reach a limit separately from failures', async () => {
     const zeno = meddling((config, state, input) => {
       const { state: next, effects } = (raft as Peer).step(config, state, input);
       return {

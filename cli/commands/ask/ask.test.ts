@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const WALKS = ['--scenario', 'portfolio@uniform', '--servers', '3', '--seeds', '1..25'];
 
@@ -24,7 +24,7 @@ test('shows the first match, and the command that steps into it', async () => {
   expect([code, out]).toEqual([0, expect.stringContaining('Cut short  1 run')]);
 });
 
-nightlyTest('a query and its negation partition the runs', async () => {
+ciTest('a query and its negation partition the runs', async () => {
   const some = await count('truncate');
   expect(some).toBeGreaterThan(0);
   expect(await count('no truncate')).toBe(25 - some);

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import {
   trialAt,
@@ -22,12 +22,10 @@ import { printTables } from './page.ts';
 import { bestOf } from './format.ts';
 import { printBugs } from './report.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { ciTest, describeCi, nightlyTest } from '../../../test/tiered-test.ts';
-
-jest.setTimeout(120_000);
+import { ciTest, describeCi } from '../../../test/tiered-test.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const ROOT = process.cwd();
 const PAGE = resolve('docs/bug-finding.md');
@@ -76,13 +74,13 @@ function readJson(name: string): Written {
 }
 
 describe('raft-sim bugs', () => {
-  nightlyTest(
+  ciTest(
     'finds easy bugs (exit code 0), with the same output with and without workers',
     async () => {
       const args = ['early-vote', 'bug-double-vote', '--strategy', 'uniform', '--repeat', '3'];
       const [one, two] = await Promise.all([
         bugs(...args, '--jobs', '1', '--json', 'one.json'),
-        runProgramAlone(['bugs', ...args, '--jobs', '2', '--json', 'new/two.json']),
+        runInFolder(['bugs', ...args, '--jobs', '2', '--json', 'new/two.json']),
       ]);
       expect(one.out).toContain(
         'Planted bugs, all invariants\n2 bugs, 3 trials each, up to 300,000 events per trial, 3..5 servers, series 1\n',
@@ -146,7 +144,7 @@ describe('raft-sim bugs', () => {
     expect(code).toBe(130);
   });
 
-  nightlyTest('writes its tables into the page, as the formatter would', async () => {
+  ciTest('writes its tables into the page, as the formatter would', async () => {
     mkdirSync(join(directory, 'docs'));
     const page = join(directory, 'docs', 'bug-finding.md');
     const text = readFileSync(PAGE, 'utf8');
@@ -166,7 +164,7 @@ describe('raft-sim bugs', () => {
     expect(untimed(readFileSync(page, 'utf8'))).toBe(untimed(`${updated}\nA remark.\n`));
   });
 
-  nightlyTest('writes them from shards as well', async () => {
+  ciTest('writes them from shards as well', async () => {
     mkdirSync(join(directory, 'docs'));
     const page = join(directory, 'docs', 'bug-finding.md');
     const asked = ['--strategy', 'uniform', '--cap', '1', '--repeat', '1'];

@@ -318,18 +318,12 @@ test('checks several files separately, and exits with the gravest outcome', asyn
 
 describe('a long history', () => {
   test('is shrunk to three operations if it has one stale read', async () => {
-    const { code, out } = await checkText(
-      jsonLines(SHAPES.stale(sized({ check: 100, ci: 2_500, nightly: 50_000 }))),
-    );
+    const { code, out } = await checkText(jsonLines(SHAPES.stale(sized(100, 2_500))));
     expect([code, out.match(/^ {2}lines /gm)?.length]).toEqual([1, 3]);
   });
 
   test.each([
-    [
-      'operations',
-      jsonLines(SHAPES.chain(sized({ check: 100, ci: 2_000, nightly: 50_000 }))),
-      /more operations, from line 1 on/,
-    ],
+    ['operations', jsonLines(SHAPES.chain(sized(100, 2_000))), /more operations, from line 1 on/],
     ['characters', jsonLines(succeeds(0, 'read', 'x'.repeat(1_000_000))), /"x+\.\.\.x+"/],
   ])('gives a report of one screen, even if it needs many %s', async (_name, text, words) => {
     const { code, out } = await checkText(text);

@@ -7,7 +7,6 @@ import { jsonLines, SHAPES, writesThenRead } from '../../../linearizability/test
 import { MAIN, runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
 
 const folder = temporaryFolder();
 
@@ -21,12 +20,9 @@ test('reads standard input', () => {
   expect([status, stdout]).toEqual([1, expect.stringContaining('lines 5-6')]);
 });
 
-nightlyTest.each([
+test.each([
   ['20,000 keys', () => SHAPES.keys(20_000)],
-  [
-    'one operation that spans all others',
-    () => SHAPES.longCas(sized({ check: 50_000, nightly: 200_000 })),
-  ],
+  ['one operation that spans all others', () => SHAPES.longCas(sized(50_000))],
 ])('decides %s with a heap of 512 MB', (_name, events) => {
   expect(checkWithHeap(512, jsonLines(events()))).toMatchObject({ status: 0, stderr: '' });
 });
@@ -42,7 +38,7 @@ test('rejects a file that is too large for the heap, without reading it', () => 
   ]);
 });
 
-nightlyTest.each([
+test.each([
   ['events', '0 :invoke :write 1\n0 :ok :write 1\n'.repeat(2_000_000)],
   [
     'values',
@@ -55,7 +51,7 @@ nightlyTest.each([
   expect([status, stderr]).toEqual([3, expect.stringContaining('E_TOO_LARGE')]);
 });
 
-nightlyTest('does not take a long search for a hang of the code under test', async () => {
+test('does not take a long search for a hang of the code under test', async () => {
   const path = join(folder, 'crowd.jsonl');
   writeFileSync(path, jsonLines(SHAPES.crowd(50)));
   const args = ['check-history', path, '--patience', '1s', '--steps', '100000000'];

@@ -14,13 +14,13 @@ import { escapeHtml } from '../../../explorer/html.ts';
 import { coverageHtml } from './html.ts';
 import { markOf, short, printCoverage } from './table.ts';
 import type { Terminal } from '../../output/terminal.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const directory = temporaryFolder();
-const RUNS = sized({ check: 4, nightly: 120 });
+const RUNS = sized(4);
 const SEEDS = `1..${RUNS}`;
 
 function keeping(lines: string[]): Terminal {
@@ -57,7 +57,7 @@ describe('raft-sim coverage', () => {
   let first: Outcome;
   beforeAll(async () => {
     first = await coverage('--scenario', 'chaos', '--seeds', SEEDS, '--html', html, '--json', json);
-  }, 300_000);
+  });
 
   test('prints every message kind, event, coverage point and fault, in 80 columns', () => {
     expect(first.code).toBe(0);
@@ -75,16 +75,12 @@ describe('raft-sim coverage', () => {
     expect(widest).toBeLessThanOrEqual(80);
   });
 
-  nightlyTest(
-    'prints the same with workers as without',
-    async () => {
-      const args = ['coverage', '--scenario', 'chaos', '--seeds', SEEDS, '--jobs', '2'];
-      const { out } = await runProgramAlone(args, { cwd: directory });
-      expect(out).toContain('situations ');
-      expect(first.out.startsWith(out.trimEnd())).toBe(true);
-    },
-    300_000,
-  );
+  ciTest('prints the same with workers as without', async () => {
+    const args = ['coverage', '--scenario', 'chaos', '--seeds', SEEDS, '--jobs', '2'];
+    const { out } = await runInFolder(args, { cwd: directory });
+    expect(out).toContain('situations ');
+    expect(first.out.startsWith(out.trimEnd())).toBe(true);
+  });
 
   test('writes one HTML file without scripts or external resources', () => {
     const page = readFileSync(html, 'utf8');
@@ -113,27 +109,19 @@ describe('raft-sim coverage', () => {
     expect(file.situations.find(({ name }) => name === 'leader-elected')!.count).toBeGreaterThan(0);
   });
 
-  ciTest(
-    'with --strict, fails on coverage gaps (exit code 6)',
-    async () => {
-      const { code, out } = await coverage('--scenario', 'chaos', '--seeds', '1..2', '--strict');
-      expect(code).toBe(6);
-      expect(out).toContain('situations never reached:');
-    },
-    300_000,
-  );
+  ciTest('with --strict, fails on coverage gaps (exit code 6)', async () => {
+    const { code, out } = await coverage('--scenario', 'chaos', '--seeds', '1..2', '--strict');
+    expect(code).toBe(6);
+    expect(out).toContain('situations never reached:');
+  });
 
-  ciTest(
-    'counts violations and continues (exit code 1)',
-    async () => {
-      const { code, out } = await coverage('--scenario', 'canary', '--seeds', '1..4');
-      expect(code).toBe(1);
-      expect(out).toContain('4 runs');
-      expect(out).toContain('Vote Once (local), seed canary:2');
-      expect(existsSync(failures)).toBe(true);
-    },
-    300_000,
-  );
+  ciTest('counts violations and continues (exit code 1)', async () => {
+    const { code, out } = await coverage('--scenario', 'canary', '--seeds', '1..4');
+    expect(code).toBe(1);
+    expect(out).toContain('4 runs');
+    expect(out).toContain('Vote Once (local), seed canary:2');
+    expect(existsSync(failures)).toBe(true);
+  });
 
   test.each([
     [['--seeds', '1..'], 'a range that ends'],

@@ -2,21 +2,21 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const directory = temporaryFolder();
-const POINTS = sized({ check: 15, nightly: 250 });
+const POINTS = sized(15);
 
 function crash(line: string): Promise<Outcome> {
   return run('crash-points', ...line.split(' '), '--failures', directory, '--jobs', '1');
 }
 
 describe('raft-sim crash-points', () => {
-  nightlyTest('reports the number of crash points and passes for correct servers', async () => {
+  ciTest('reports the number of crash points and passes for correct servers', async () => {
     const { code, out } = await crash('1 --scenario calm --servers 3 --decisions 60');
     expect(out).toContain('Crash points of seed calm:1, scenario calm: 60 decisions, 3 servers');
     expect(out).toMatch(/Points +[0-9]+ ways to crash, [0-9]+ of them different; all tried/);
@@ -25,7 +25,7 @@ describe('raft-sim crash-points', () => {
     expect(code).toBe(0);
   });
 
-  nightlyTest('shows a failure, whose file replays and shrinks', async () => {
+  ciTest('shows a failure, whose file replays and shrinks', async () => {
     const found = await crash(
       '1 --scenario bug-early-ack --servers 3 --decisions 150 --end-to-end',
     );
@@ -81,16 +81,16 @@ describe('raft-sim crash-points', () => {
     expect((await crash(join(directory, 'missing.json'))).code).toBe(3);
   });
 
-  nightlyTest('counts the points and runs of a correct peer', async () => {
+  ciTest('counts the points and runs of a correct peer', async () => {
     const { out } = await crash('1 --scenario chaos --servers 3 --decisions 200');
     expect(out).toMatch(/202 ways to crash, 139 .*961 with 136,266 events.*Failures +none/s);
   });
 
-  nightlyTest('gives the same result with several workers', async () => {
+  ciTest('gives the same result with several workers', async () => {
     const line = `2 --scenario chaos --servers 3 --decisions 200 --limit ${POINTS}`;
     const [one, two] = await Promise.all([
       crash(line),
-      runProgramAlone(['crash-points', ...line.split(' '), '--jobs', '2']),
+      runInFolder(['crash-points', ...line.split(' '), '--jobs', '2']),
     ]);
     const reports = [one, two].map(({ out }) => withoutSpeed(out).trim());
     expect(reports[0]).toContain('Failures');

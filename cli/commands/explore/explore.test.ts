@@ -5,7 +5,7 @@ import { decodeRun } from '../../../explorer/decode.ts';
 import type { RunData } from '../../../explorer/data/run-data.ts';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
 
@@ -111,7 +111,7 @@ describe('raft-sim explore', () => {
     expect(data.commands[0]!.text).toContain(`step ${join(failures, 'x.json')} --at {at}`);
   });
 
-  nightlyTest('a file with a decision that does not apply opens with a note', async () => {
+  ciTest('a file with a decision that does not apply opens with a note', async () => {
     const path = join(directory, 'changed.json');
     await run('shrink', '2', '--scenario', 'canary', '--runs', '1', '--output', path);
     const text = readFileSync(path, 'utf8');

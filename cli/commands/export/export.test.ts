@@ -9,7 +9,7 @@ import { parseTrace } from '../../../record/exports/trace/parse.ts';
 import { run } from '../../../test/command-line.ts';
 import { ended, runProgramAlone, startProgram } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 let directory: string;
 let path: string;
@@ -120,7 +120,7 @@ describe('rejects with a typed error', () => {
   });
 });
 
-nightlyTest('-o /dev/stdout is the same as the default', async () => {
+ciTest('-o /dev/stdout is the same as the default', async () => {
   const args = ['export', 'trace', ...CANARY];
   const [plain, named] = await Promise.all([
     runProgramAlone(args),
@@ -138,7 +138,7 @@ test('-o never overwrites its schedule, under any name', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('another file')]);
 });
 
-nightlyTest('a closed pipe is not an error', async () => {
+ciTest('a closed pipe is not an error', async () => {
   const child = startProgram(['export', 'trace', '1', '--scenario', 'calm', '--servers', '3']);
   const outcome = ended(child);
   child.stdout.once('data', () => child.stdout.destroy());

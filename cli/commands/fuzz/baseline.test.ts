@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { IDENTITY_VERSION } from '../../../campaign/failures/baseline.ts';
 import { run } from '../../../test/command-line.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
 import { applyBaseline, countsForBaseline, looseMatchRow } from './baseline.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const folder = temporaryFolder();
 const path = join(folder, 'baseline.json');
@@ -88,7 +88,7 @@ ciTest('a baseline of an earlier release disables no check', async () => {
   const baseline = { ...report.baseline, servers: { min: 3, max: 3 } };
   const known = edited([], 12, { ...EARLIER, scenario: 'adaptive-4', baseline });
   const args = 'fuzz peer.mjs --scenario adaptive-4 --servers 3 --runs 8 --jobs 1 --no-shrink';
-  const { code, out } = await runProgramAlone([...args.split(' '), ...known], { cwd });
+  const { code, out } = await runInFolder([...args.split(' '), ...known], { cwd });
   expect([code, out]).toEqual([1, expect.stringMatching(/baseline violated Leader Truth/)]);
 });
 

@@ -3,18 +3,18 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { CampaignReport } from '../../../project/config/reporter.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { sized } from '../../../test/tier.ts';
 import { fitLines } from '../../output/terminal.ts';
 import { writeScaffold } from '../init/scaffold.ts';
 import type { Template } from '../init/templates.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
+import { foundSeed } from '../../../test/found-seed.ts';
 
 const FUZZ = 'fuzz --scenario calm@uniform --servers 3 --seeds 1..2 --jobs 1 --reporter json';
 
 /** The rows of a campaign that passes, as pairs of label and text. */
 async function rowsOf(cwd: string, ...flags: readonly string[]): Promise<(readonly string[])[]> {
-  const { code, out } = await runProgramAlone([...FUZZ.split(' '), ...flags], { cwd });
+  const { code, out } = await runInFolder([...FUZZ.split(' '), ...flags], { cwd });
   expect(code).toBe(0);
   return [...(JSON.parse(out) as CampaignReport).facts!];
 }
@@ -37,7 +37,7 @@ test('each peer whose regressions are skipped is named, with their number', asyn
 
 /** Returns the console's summary of a campaign that passes, after checking that it is short. */
 async function passOf(cwd: string, flags: string): Promise<string> {
-  const { code, out } = await runProgramAlone(`fuzz --jobs 1 ${flags}`.split(' '), { cwd });
+  const { code, out } = await runInFolder(`fuzz --jobs 1 ${flags}`.split(' '), { cwd });
   expect([code, out]).toEqual([0, expect.stringContaining('PASS')]);
   const rows = out.trimEnd().replaceAll(/\n {13,}/g, ' ');
   expect(fitLines(rows, 100).split('\n').length).toBeLessThanOrEqual(8);
@@ -78,8 +78,9 @@ test('a pass names what the peer does not declare, and how to declare it', async
 
 test('a pass says when only long runs reached snapshots', async () => {
   const cwd = project('class');
+  // The last of these seeds always begins with a long log.
   const flags = '--seeds 71..80 --servers 3';
-  expect(await passOf(cwd, flags)).not.toContain('long runs');
+  expect(await passOf(project('class'), flags)).not.toContain('long runs');
   replaceIn(cwd, 'raft.ts', 'EVERY = 20', 'EVERY = 200');
   expect(await passOf(cwd, flags)).toMatch(
     /Not tested snapshots \(only in long runs.*\n +Remedy +lower the snapshot threshold/,
@@ -122,7 +123,7 @@ test.each([[[]], [['--verbose']]])(
       ...'fuzz --jobs 1 --strict --scenario calm --servers 3 --seeds 1..2'.split(' '),
       ...flags,
     ];
-    const { code, out } = await runProgramAlone(args, { cwd });
+    const { code, out } = await runInFolder(args, { cwd });
     const text = out.replaceAll(/\s+/g, ' ');
     expect(text).toContain('Vote Once, Accepted Entries (disabled)');
     expect(text).toContain('Voter Keeps Timer (not in `rules`)');
@@ -139,7 +140,7 @@ test.each([
   ['process', 'raft.ts'],
 ] as const)('the template %s evaluates Voter Keeps Timer in %s', async (template, file) => {
   const args = `${FUZZ} --peer ${file}`.split(' ');
-  const { out } = await runProgramAlone(args, { cwd: project(template) });
+  const { out } = await runInFolder(args, { cwd: project(template) });
   const { checks } = JSON.parse(out) as CampaignReport;
   expect(checks.find(({ name }) => name === 'Voter Keeps Timer')?.times).toBeGreaterThan(0);
 });
@@ -161,16 +162,28 @@ test('the checks that a class loses are named, with what `show` lacks', async ()
 
 test('a late commit that an unrelated timer excuses is named, and the remedy finds it', async () => {
   const cwd = project('class');
-  const flags = `--seeds 81..${sized({ check: 84, nightly: 110 })} --servers 3`;
   replaceIn(cwd, 'raft.ts', 'async start(): Promise<void> {', '$& setInterval(() => {}, 10_000);');
-  expect(await passOf(cwd, flags)).not.toContain('Commit Keeps Up');
+  const correct = readFileSync(join(cwd, 'raft.ts'), 'utf8');
   replaceIn(
     cwd,
     'raft.ts',
     'index > this.commitIndex; index--',
     'index > this.commitIndex; index = 0',
   );
+  const fuzz = (seed, ...more) =>
+    runInFolder([...`fuzz --jobs 1 --no-shrink --servers 3 --seeds ${seed}`.split(' '), ...more], {
+      cwd,
+    });
+  const needsRemedy = async (seed) => {
+    const { code, out } = await fuzz(seed);
+    return (
+      code === 0 &&
+      out.includes('Commit Keeps Up') &&
+      (await fuzz(seed, '--with', 'Commit Progress')).code === 1
+    );
+  };
+  const flags = `--seeds ${await foundSeed('an excused late commit', 200, needsRemedy)} --servers 3`;
   expect(await passOf(cwd, flags)).toMatch(/Not tested .*Commit Keeps Up.*\n.*'Commit Progress'/);
-  const args = [...`fuzz --jobs 1 --no-shrink ${flags} --with`.split(' '), 'Commit Progress'];
-  expect((await runProgramAlone(args, { cwd })).code).toBe(1);
+  writeFileSync(join(cwd, 'raft.ts'), correct);
+  expect(await passOf(cwd, flags)).not.toContain('Commit Keeps Up');
 });

@@ -1,15 +1,14 @@
-// @isolated: it waits for processes, which would hold up a batch.
 /** What campaigns of the built program say about the user's code. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import type { CampaignReport, CodeCoverage } from '../../../project/config/reporter.ts';
 import { AT_MILESTONE, isJournalWithSeeds, runKilled } from '../../../test/kill.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { repairedTemplate } from '../../../test/pure-template.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
+import { runProgramAlone } from '../../../test/program.ts';
 
 function copyOf(folder: string): string {
   const cwd = temporaryFolder();
@@ -30,7 +29,7 @@ function replaceIn(file: string, edits: Readonly<Record<string, string>>): strin
 }
 
 const run = (cwd: string, command: string, env = {}) =>
-  runProgramAlone(command.split(' '), { cwd, env });
+  runInFolder(command.split(' '), { cwd, env });
 
 async function codeOf(cwd: string, command: string, env = {}): Promise<CodeCoverage> {
   const { out } = await run(cwd, `${command} --reporter json`, env);
@@ -40,50 +39,47 @@ async function codeOf(cwd: string, command: string, env = {}): Promise<CodeCover
 describe('a class', () => {
   const FUZZ = 'fuzz --peer peer.ts --jobs 1';
 
-  nightlyTest(
-    'with large constants passes, and the summary names the two bugs that never ran',
-    async () => {
-      const cwd = copyOf('examples/class');
-      const lines = replaceIn(join(cwd, 'raft.ts'), {
-        'SNAPSHOT_EVERY = 20;': 'SNAPSHOT_EVERY = 1000;\nconst MAX_BATCH = 256;',
-        'const entries = this.log.slice(prevLogIndex - snapshot.index);': `let entries = this.log.slice(prevLogIndex - snapshot.index);
+  test('with large constants passes, and the summary names the two bugs that never ran', async () => {
+    const cwd = copyOf('examples/class');
+    const lines = replaceIn(join(cwd, 'raft.ts'), {
+      'SNAPSHOT_EVERY = 20;': 'SNAPSHOT_EVERY = 1000;\nconst MAX_BATCH = 256;',
+      'const entries = this.log.slice(prevLogIndex - snapshot.index);': `let entries = this.log.slice(prevLogIndex - snapshot.index);
     const count = entries.length;
     if (count > MAX_BATCH) {
       entries = entries.slice(0, MAX_BATCH);
     }`,
-        'snapshot.index : prevLogIndex + entries.length': 'snapshot.index : prevLogIndex + count',
-        'this.options.machine.restore(snapshot.data);': '',
-        // Our substitute for this module must not count as the user's code.
-        'export class Raft {':
-          "import { EventEmitter } from 'node:events';\nexport class Raft {\n  events = new EventEmitter();",
-      });
-      const lineOf = (text: string): number => lines.findIndex((line) => line.includes(text)) + 1;
-      const seeds = `--seeds 1..${sized({ check: 20, nightly: 200 })}`;
-      const { code, out } = await run(
-        cwd,
-        `${FUZZ} ${seeds} --verbose --reporter console --reporter lcov=lcov.info`,
-      );
-      expect(code).toBe(0);
-      const [batch, restore] = [lineOf('count > MAX_BATCH'), lineOf('private restore(')];
-      expect(out).toContain(`raft.ts:${batch} if (count > MAX_BATCH) { (1 line)`);
-      expect(out).toContain(`raft.ts:${restore} restore() (2 lines)`);
-      expect(out).toContain('Not tested Snapshot Truth');
-      expect(out).not.toContain('Reached');
+      'snapshot.index : prevLogIndex + entries.length': 'snapshot.index : prevLogIndex + count',
+      'this.options.machine.restore(snapshot.data);': '',
+      // Our substitute for this module must not count as the user's code.
+      'export class Raft {':
+        "import { EventEmitter } from 'node:events';\nexport class Raft {\n  events = new EventEmitter();",
+    });
+    const lineOf = (text: string): number => lines.findIndex((line) => line.includes(text)) + 1;
+    const seeds = `--seeds 1..${sized(20)}`;
+    const { code, out } = await run(
+      cwd,
+      `${FUZZ} ${seeds} --verbose --reporter console --reporter lcov=lcov.info`,
+    );
+    expect(code).toBe(0);
+    const [batch, restore] = [lineOf('count > MAX_BATCH'), lineOf('private restore(')];
+    expect(out).toContain(`raft.ts:${batch} if (count > MAX_BATCH) { (1 line)`);
+    expect(out).toContain(`raft.ts:${restore} restore() (2 lines)`);
+    expect(out).toContain('Not tested Snapshot Truth');
+    expect(out).not.toContain('Reached');
 
-      const lcov = readFileSync(join(cwd, 'lcov.info'), 'utf8').split('\n');
-      expect(lcov.filter((line) => line.startsWith('SF:'))).toEqual(['SF:raft.ts']);
-      const records = [
-        `FN:${restore},restore`,
-        'FNDA:0,restore',
-        `DA:${batch},1`,
-        `DA:${batch + 1},0`,
-      ];
-      expect(lcov).toEqual(expect.arrayContaining(records));
-      expect(lcov).toContain(`LF:${/% of (\d+) lines/.exec(out)![1]}`);
-    },
-  );
+    const lcov = readFileSync(join(cwd, 'lcov.info'), 'utf8').split('\n');
+    expect(lcov.filter((line) => line.startsWith('SF:'))).toEqual(['SF:raft.ts']);
+    const records = [
+      `FN:${restore},restore`,
+      'FNDA:0,restore',
+      `DA:${batch},1`,
+      `DA:${batch + 1},0`,
+    ];
+    expect(lcov).toEqual(expect.arrayContaining(records));
+    expect(lcov).toContain(`LF:${/% of (\d+) lines/.exec(out)![1]}`);
+  });
 
-  nightlyTest('of the template runs every line', async () => {
+  test('of the template runs every line', async () => {
     const code = await codeOf(copyOf('examples/class'), `${FUZZ} --seeds 1..200`);
     expect(code.lines).toBeGreaterThan(100);
     expect(code.linesRun).toBe(code.lines);
@@ -124,28 +120,25 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
   // Each half of these seeds has a size of cluster that the other lacks.
   const FUZZ = 'fuzz --peer sized.ts --seeds 9..16';
 
-  nightlyTest(
-    'has the same coverage with any workers and shards, and next to that of V8',
-    async () => {
-      const cwd = project();
-      const whole = await codeOf(cwd, `${FUZZ} --jobs 2`, { NODE_V8_COVERAGE: join(cwd, 'v8') });
-      expect(readdirSync(join(cwd, 'v8'))).not.toEqual([]);
-      expect(whole).toMatchObject({
-        runs: 8,
-        files: [{ file: 'peer.ts' }, { file: 'raft.ts' }, { file: 'sized.ts' }],
-      });
-      const names = whole.unreached.map(({ name }) => name);
-      expect(names).toContain('describe');
-      expect(names).not.toContain('table');
-      for (const shard of [1, 2]) {
-        const part = await codeOf(cwd, `${FUZZ} --jobs 1 --shard ${shard}/2`);
-        expect(part.unreached.length).toBeGreaterThan(whole.unreached.length);
-      }
-      expect(await codeOf(cwd, 'merge results --peer sized.ts')).toEqual(whole);
-    },
-  );
+  test('has the same coverage with any workers and shards, and next to that of V8', async () => {
+    const cwd = project();
+    const whole = await codeOf(cwd, `${FUZZ} --jobs 2`, { NODE_V8_COVERAGE: join(cwd, 'v8') });
+    expect(readdirSync(join(cwd, 'v8'))).not.toEqual([]);
+    expect(whole).toMatchObject({
+      runs: 8,
+      files: [{ file: 'peer.ts' }, { file: 'raft.ts' }, { file: 'sized.ts' }],
+    });
+    const names = whole.unreached.map(({ name }) => name);
+    expect(names).toContain('describe');
+    expect(names).not.toContain('table');
+    for (const shard of [1, 2]) {
+      const part = await codeOf(cwd, `${FUZZ} --jobs 1 --shard ${shard}/2`);
+      expect(part.unreached.length).toBeGreaterThan(whole.unreached.length);
+    }
+    expect(await codeOf(cwd, 'merge results --peer sized.ts')).toEqual(whole);
+  });
 
-  nightlyTest('has the same coverage after a resume', async () => {
+  test('has the same coverage after a resume', async () => {
     const cwd = project();
     const command = FUZZ.replace('9..16', '1..600 --jobs 1');
     const files = join(cwd, 'failures');
@@ -166,10 +159,14 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
   });
 });
 
-nightlyTest("a lab solution is measured in the lab's tests and by fuzz", async () => {
+test("a lab solution is measured in the lab's tests and by fuzz", async () => {
   const peer = `--peer ${resolve('lab/examples/complete/raft.ts')}#make --jobs 1`;
   for (const command of ['lab TestInitialElection2A --seeds 1..2', 'fuzz --seeds 1..1']) {
-    const { files, unreached, linesRun } = await codeOf(temporaryFolder(), `${command} ${peer}`);
+    // Only the built program takes this folder for a user's code.
+    const words = `${command} ${peer} --reporter json`.split(' ');
+    const { files, unreached, linesRun } = JSON.parse(
+      (await runProgramAlone(words, { cwd: temporaryFolder() })).out,
+    ).code;
     expect(files.map(({ file }) => basename(file))).toContain('leadership.ts');
     expect(linesRun).toBeGreaterThan(50);
     expect(unreached.length).toBeGreaterThan(0);
@@ -181,7 +178,8 @@ test('an annotation names the suspect by its path from the root of the repositor
   mkdirSync(join(root, '.git'));
   const cwd = join(root, 'sim');
   cpSync('cli/templates/pure', cwd, { recursive: true });
-  const { out } = await run(cwd, 'fuzz --jobs 1 --no-shrink --reporter console --reporter github');
+  const words = 'fuzz --jobs 1 --no-shrink --reporter console --reporter github';
+  const { out } = await runProgramAlone(words.split(' '), { cwd });
   const [, line] = /^ +Cause .*?raft\.ts:(\d+)/ms.exec(out)!;
   expect(out).toContain(`\n::error file=sim/raft.ts,line=${line},title=`);
 });

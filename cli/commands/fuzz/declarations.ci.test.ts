@@ -1,8 +1,9 @@
 import { cpSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { PACKAGE, runProgramAlone } from '../../../test/program.ts';
+import { PACKAGE } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 test.each(['fuzz --seeds 1..1000 --jobs 2', 'replay 1'])(
   '%s ends with a usage error for incomplete kinds, and stores nothing',
@@ -12,7 +13,7 @@ test.each(['fuzz --seeds 1..1000 --jobs 2', 'replay 1'])(
     mkdirSync(join(cwd, 'node_modules'));
     symlinkSync(PACKAGE, join(cwd, 'node_modules/raft-sim'));
     const words = `${command} --servers 3 --peer peer.ts`.split(' ');
-    const { code, out, err } = await runProgramAlone(words, { cwd });
+    const { code, out, err } = await runInFolder(words, { cwd });
     expect([code, out + err]).toEqual([
       2,
       expect.stringMatching(/E_USAGE: peer\.ts: .*`RequestVoteReply: null`/s),

@@ -10,7 +10,7 @@ import { scenarioNamed } from '../../../scenarios/index.ts';
 import { EMPTY_PROJECT, useProject } from '../../../scenarios/project.ts';
 import type { Scenario } from '../../../scenarios/recipes/scenario.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 afterEach(() => useProject(EMPTY_PROJECT));
 
@@ -81,7 +81,7 @@ describe('a failure in the history of --since', () => {
     out: expect.stringMatching(/of seed \S+:\d+ in\s+an\s+earlier\s+campaign/),
   };
 
-  nightlyTest('fails later nights, until it is fixed', async () => {
+  ciTest('fails later nights, until it is fixed', async () => {
     use({ mayVoteFor: () => true });
     const [, night] = await fail('portfolio');
     expect(await night()).toMatchObject(unfixed);
@@ -89,14 +89,14 @@ describe('a failure in the history of --since', () => {
     expect((await night()).code).toBe(0);
   });
 
-  nightlyTest('fails later nights with other options, but not once it is known', async () => {
+  ciTest('fails later nights with other options, but not once it is known', async () => {
     use({ mayVoteFor: () => true });
     const [file, night] = await fail('portfolio');
     expect(await night('--time 50ms --scenario calm')).toMatchObject(unfixed);
     expect((await night(`--time 50ms --scenario calm --known ${file}`)).code).toBe(0);
   });
 
-  nightlyTest(
+  ciTest(
     'is found by its seed if its file is damaged or missing, also for a planted bug',
     async () => {
       const [file, night] = await fail('canary');

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import { edit } from '../../../test/journals.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const folder = temporaryFolder();
 const found = join(folder, 'found');
@@ -56,7 +56,7 @@ ciTest('another failure is still reported', async () => {
   expect(code).toBe(1);
 });
 
-nightlyTest('merged shards count the same known failures as one campaign', async () => {
+ciTest('merged shards count the same known failures as one campaign', async () => {
   const results = join(folder, 'results');
   for (const shard of ['1/2', '2/2']) {
     await run(...SEEDS, '--known', found, '--shard', shard, '--results', results);
@@ -83,7 +83,7 @@ ciTest('a file of an earlier release stays known only if it violates the same ch
   writeFileSync(join(cwd, 'peer.mjs'), peer);
   const args =
     'fuzz peer.mjs --scenario portfolio@macros --servers 3 --runs 4 --jobs 1 --no-shrink';
-  const campaign = (...more) => runProgramAlone([...args.split(' '), ...more], { cwd });
+  const campaign = (...more) => runInFolder([...args.split(' '), ...more], { cwd });
   await campaign();
   const file = join(cwd, 'failures', readdirSync(join(cwd, 'failures'))[0]!);
   edit(file, ['expect', 'position'], 1);
@@ -94,7 +94,7 @@ ciTest('a file of an earlier release stays known only if it violates the same ch
   expect([code, out]).toEqual([1, expect.not.stringMatching(/failed like/)]);
 });
 
-nightlyTest('a known file that now throws at an earlier step hides no run', async () => {
+ciTest('a known file that now throws at an earlier step hides no run', async () => {
   const peer = (name: string, condition: string): string[] => {
     const path = join(folder, `${name}.ts`);
     writeFileSync(
@@ -109,8 +109,8 @@ nightlyTest('a known file that now throws at an earlier step hides no run', asyn
     return ['fuzz', '--peer', path, '--servers', '3', '--seeds', '1..4', '--no-shrink'];
   };
   const rare = join(folder, 'rare');
-  expect((await runProgramAlone([...peer('one', 'false'), '--failures', rare])).code).toBe(1);
-  const { code, out, err } = await runProgramAlone([
+  expect((await runInFolder([...peer('one', 'false'), '--failures', rare])).code).toBe(1);
+  const { code, out, err } = await runInFolder([
     ...peer('two', 'true'),
     '--known',
     rare,

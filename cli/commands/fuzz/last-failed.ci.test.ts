@@ -3,14 +3,15 @@ import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { CampaignReport } from '../../../project/config/reporter.ts';
-import { runProgramAlone, type Ended } from '../../../test/program.ts';
+import { type Ended } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { FAULTY, FEW_SEEDS, Project, REPAIRED } from '../../watch/testing.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const project = new Project({ 'raft.ts': FAULTY, 'other.ts': REPAIRED });
 const state = project.env.XDG_STATE_HOME;
 const copies = [project.cwd, state].map((folder) => [folder, temporaryFolder()] as const);
-const run = (...args: string[]): Promise<Ended> => runProgramAlone(args, project);
+const run = (...args: string[]): Promise<Ended> => runInFolder(args, project);
 let first: CampaignReport;
 
 async function fuzz(

@@ -7,7 +7,7 @@ import { decodeRun } from '../../../explorer/decode.ts';
 import { HOSTILE } from '../../../explorer/testing.ts';
 import { fuzzReportIndex } from './pages.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const directory = temporaryFolder();
 
@@ -21,7 +21,7 @@ function payloadIn(path: string): string {
 }
 
 describe('raft-sim fuzz --report', () => {
-  nightlyTest('writes the failure as found and shrunk, its schedules and an index', async () => {
+  ciTest('writes the failure as found and shrunk, its schedules and an index', async () => {
     const report = join(directory, 'found');
     const { code, out } = await fuzz(
       report,
@@ -70,7 +70,7 @@ describe('raft-sim fuzz --report', () => {
     expect(replayed.out).toContain('VIOLATION of Vote Once');
   });
 
-  nightlyTest('gives reporters the same counterexample', async () => {
+  ciTest('gives reporters the same counterexample', async () => {
     const report = join(directory, 'both');
     const failures = join(directory, 'beside');
     const json = join(directory, 'report.json');

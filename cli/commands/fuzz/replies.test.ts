@@ -10,9 +10,9 @@ import type { CampaignReport } from '../../../project/config/reporter.ts';
 import { raft } from '../../../raft/index.ts';
 import { testPeer } from '../../../scenarios/subject.ts';
 import { edit } from '../../../test/journals.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const NO_CORPUS = ['--regressions', temporaryFolder()];
 const RUNS = ['--scenario', 'calm@uniform', '--servers', '3', '--seeds', '1..2'];
@@ -91,16 +91,11 @@ describe('refusals', () => {
     expect(await run('merge', results)).toMatchObject({ code: 3, err });
   });
 
-  nightlyTest('any number of workers counts those of a class alike', async () => {
+  ciTest('any number of workers counts those of a class alike', async () => {
     const [one, two] = await Promise.all(
       ['1', '2'].map(async (jobs) => {
         const flags = `--seeds 1..12 --jobs ${jobs} --reporter json`.split(' ');
-        const { out } = await runProgramAlone([
-          'fuzz',
-          '--peer',
-          'examples/class/peer.ts',
-          ...flags,
-        ]);
+        const { out } = await runInFolder(['fuzz', '--peer', 'examples/class/peer.ts', ...flags]);
         return (JSON.parse(out) as CampaignReport).refusals;
       }),
     );
@@ -115,7 +110,7 @@ describe('unchecked replies', () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'peer.ts'), source);
     const args = ['fuzz', '--peer', join(folder, 'peer.ts'), ...RUNS, '--jobs', '1', '--verbose'];
-    const { out, err } = await runProgramAlone(args, { cwd: folder });
+    const { out, err } = await runInFolder(args, { cwd: folder });
     expect(out + err).toContain('Verdict');
     return unwrapped(out);
   }
@@ -129,20 +124,20 @@ describe('unchecked replies', () => {
     const entry = new URL('${pathToFileURL(`examples/class/${adapter}.ts`).href}');
     export default await hostRaft({ name: 'mine', entry, ${options} });`;
 
-  nightlyTest("names the declaration that a user's peer lacks", async () => {
+  ciTest("names the declaration that a user's peer lacks", async () => {
     expect(await summaryOf(pure(''))).toMatch(
       new RegExp(`Not tested replies[^:]*:[^:]*${DECLARATION}`),
     );
   });
 
-  nightlyTest('says what is not checked for a store without the declaration', async () => {
+  ciTest('says what is not checked for a store without the declaration', async () => {
     const summary = await summaryOf(hosted('store-adapter'));
     expect(summary).toContain('Not tested replies to clients (whether every call');
     // The host emits this effect for a class.
     expect(summary).not.toContain('callReturned');
   });
 
-  nightlyTest.each([
+  ciTest.each([
     ['a peer with the declaration', hosted('adapter', "acknowledges: 'committed'")],
     ['a lab solution', `export { default } from '${resolve('lab/examples/figure-2-raft.ts')}';`],
   ])('is absent for %s', async (_, source) => {
@@ -150,7 +145,7 @@ describe('unchecked replies', () => {
   });
 });
 
-nightlyTest('the report of a stalled class has a line and a counterexample', async () => {
+ciTest('the report of a stalled class has a line and a counterexample', async () => {
   const folder = temporaryFolder();
   // The leader never backs up. That needs a fault to show, and only such a failure is shrunk.
   await hostEdited(folder, ASYNC_CLASS, [
@@ -158,13 +153,13 @@ nightlyTest('the report of a stalled class has a line and a counterexample', asy
   ]);
   writeFileSync(join(folder, 'peer.ts'), readFileSync('examples/class/peer.ts'));
   const args = 'fuzz --peer peer.ts --seeds 1..40 --servers 3 --jobs 1'.split(' ');
-  const { out } = await runProgramAlone(args, { cwd: folder });
+  const { out } = await runInFolder(args, { cwd: folder });
   expect(out).toMatch(/VIOLATION of Liveness.*replicate raft\.ts:\d.*Shrunk from/s);
   // The runs before the failure say nothing about coverage.
   expect(out).not.toMatch(/Never ran|Unchecked|Not tested/);
 });
 
-nightlyTest.each([
+ciTest.each([
   ['a wrong acknowledgement by its line', EARLY, /> \d+ \| resolve\(true\)/],
   [
     'the flag that continues past a strict rule',
@@ -176,7 +171,7 @@ nightlyTest.each([
   await hostEdited(folder, ASYNC_CLASS, [mistake]);
   writeFileSync(join(folder, 'peer.ts'), readFileSync('examples/class/peer.ts'));
   const args = 'fuzz --peer peer.ts --seeds 1..40 --servers 3 --jobs 1'.split(' ');
-  expect(unwrapped((await runProgramAlone(args, { cwd: folder })).out)).toMatch(expected);
+  expect(unwrapped((await runInFolder(args, { cwd: folder })).out)).toMatch(expected);
 });
 
 test.each(['calm@uniform', 'canary@uniform'])(

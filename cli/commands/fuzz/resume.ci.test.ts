@@ -1,6 +1,6 @@
 /**
  * `raft-sim fuzz --resume`: the journals and options it accepts.
- * campaign/kinds/fuzz/kill.nightly.test.ts tests the results.
+ * campaign/kinds/fuzz/kill.ci.test.ts tests the results.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

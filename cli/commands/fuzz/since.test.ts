@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { run, type Outcome } from '../../../test/command-line.ts';
 import { edit } from '../../../test/journals.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 let folder: string;
 let results: string;
@@ -38,7 +38,7 @@ const journals = (): string[] =>
     .filter((name) => name.endsWith('.journal'))
     .map((name) => join(results, name));
 
-nightlyTest('each night runs new seeds, even with known failures', async () => {
+ciTest('each night runs new seeds, even with known failures', async () => {
   const first = await night();
   expect(first.err).toContain(`${results}: starting from seed 1 (there is no result yet)`);
   const [begin, end] = seedsOf(first);
@@ -52,7 +52,7 @@ nightlyTest('each night runs new seeds, even with known failures', async () => {
   expect(third.out).toMatch(/and \d+ further runs/);
 });
 
-nightlyTest('different run settings have separate seeds', async () => {
+ciTest('different run settings have separate seeds', async () => {
   await night();
   expect(seedsOf(await night('--servers', '3'))[0]).toBe(1);
   expect(seedsOf(await night('--end-to-end'))[0]).toBe(1);
@@ -112,7 +112,7 @@ describe('a history', () => {
     expect(seedsOf(outcome)[0]).toBe(end + 1);
   });
 
-  nightlyTest('has the same first seed for all shards of a campaign, which merge', async () => {
+  ciTest('has the same first seed for all shards of a campaign, which merge', async () => {
     const parts = join(folder, 'parts');
     for (const part of ['1/3', '2/3', '3/3']) {
       expect((await night('--shard', part, '--results', parts)).err).toContain(

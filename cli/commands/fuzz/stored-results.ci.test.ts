@@ -3,10 +3,9 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSyn
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { edit } from '../../../test/journals.ts';
-import { ended, runProgramAlone, startProgram, type Ended } from '../../../test/program.ts';
+import { ended, startProgram, type Ended } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { leading } from '../../../test/tier.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -36,7 +35,7 @@ class Project {
   }
 
   run(command: string): Promise<Ended> {
-    return runProgramAlone([...command.split(' '), '--peer', 'peer.ts'], this);
+    return runInFolder([...command.split(' '), '--peer', 'peer.ts'], this);
   }
 
   get journals(): string[] {
@@ -47,6 +46,8 @@ class Project {
   /** Makes the result look as if its process had been killed. */
   interrupt(): void {
     edit(this.journals[0]!, ['ended'], false);
+    // The commands run in this process, so the journal needs another owner that has ended.
+    edit(this.journals[0]!, ['owner', 'started'], '0');
   }
 }
 
@@ -61,61 +62,55 @@ const host = (call: string): Files => ({
 });
 
 // No change alters a run, so repeating some seeds cannot reveal it.
-nightlyTest.each<[what: string, files: Files, change: Files | null, named: string]>(
-  leading(
-    [
-      [
-        'a file that a package imports',
-        {
-          'peer.ts': `import 'installed'; ${PLAIN}`,
-          'node_modules/installed/index.js': `require('./inner.js');`,
-          'node_modules/installed/inner.js': '',
-        },
-        { 'node_modules/installed/inner.js': ';' },
-        'packages',
-      ],
-      [
-        'the environment',
-        { 'peer.ts': `void process.env.MY_MODE; ${PLAIN}` },
-        null,
-        'variable MY_MODE',
-      ],
-      ['a module of a program', PROGRAM, { 'helper.py': '#' }, 'hosted code'],
-      ['a program', PROGRAM, { 'raft.py': '#' }, 'hosted code'],
-      ["a program's data", PROGRAM, { 'settings.json': ' ' }, 'data files'],
-      ["a program's environment", PROGRAM, null, 'variable MY_MODE'],
-      [
-        'a file that the peer reads',
-        {
-          'peer.ts': `import { readFileSync } from 'node:fs';\nconst maxAppendEntries = readFileSync('mode.txt');\n${PLAIN}`,
-          'mode.txt': '',
-        },
-        { 'mode.txt': 'x' },
-        'data files',
-      ],
-      [
-        'the configuration',
-        { 'peer.ts': PLAIN, 'raft-sim.config.ts': 'export default {};' },
-        { 'raft-sim.config.ts': ';' },
-        'config',
-      ],
-      [
-        'a WebAssembly module',
-        host(`wasmPeer({ module: 'raft.wasm' })`),
-        { 'raft.wasm': '\0\x02\x01x' },
-        'hosted code',
-      ],
-      [
-        'a hosted class',
-        host(`hostRaft({ entry: new URL('guests/glue.ts', import.meta.url) })`),
-        { 'guests/timed-raft.ts': ';' },
-        'hosted code',
-      ],
-    ],
-    1,
-    1,
-  ),
-)('after a change in %s, a shard neither merges nor resumes', async (_, files, change, named) => {
+test.each<[what: string, files: Files, change: Files | null, named: string]>([
+  [
+    'a file that a package imports',
+    {
+      'peer.ts': `import 'installed'; ${PLAIN}`,
+      'node_modules/installed/index.js': `require('./inner.js');`,
+      'node_modules/installed/inner.js': '',
+    },
+    { 'node_modules/installed/inner.js': ';' },
+    'packages',
+  ],
+  [
+    'the environment',
+    { 'peer.ts': `void process.env.MY_MODE; ${PLAIN}` },
+    null,
+    'variable MY_MODE',
+  ],
+  ['a module of a program', PROGRAM, { 'helper.py': '#' }, 'hosted code'],
+  ['a program', PROGRAM, { 'raft.py': '#' }, 'hosted code'],
+  ["a program's data", PROGRAM, { 'settings.json': ' ' }, 'data files'],
+  ["a program's environment", PROGRAM, null, 'variable MY_MODE'],
+  [
+    'a file that the peer reads',
+    {
+      'peer.ts': `import { readFileSync } from 'node:fs';\nconst maxAppendEntries = readFileSync('mode.txt');\n${PLAIN}`,
+      'mode.txt': '',
+    },
+    { 'mode.txt': 'x' },
+    'data files',
+  ],
+  [
+    'the configuration',
+    { 'peer.ts': PLAIN, 'raft-sim.config.ts': 'export default {};' },
+    { 'raft-sim.config.ts': ';' },
+    'config',
+  ],
+  [
+    'a WebAssembly module',
+    host(`wasmPeer({ module: 'raft.wasm' })`),
+    { 'raft.wasm': '\0\x02\x01x' },
+    'hosted code',
+  ],
+  [
+    'a hosted class',
+    host(`hostRaft({ entry: new URL('guests/glue.ts', import.meta.url) })`),
+    { 'guests/timed-raft.ts': ';' },
+    'hosted code',
+  ],
+])('after a change in %s, a shard neither merges nor resumes', async (_, files, change, named) => {
   const project = new Project(files);
   expect(await project.run(SHARD)).toMatchObject({ code: 0 });
   project.append({ 'trace.txt': 'output', 'notes.md': 'unrelated' });
@@ -131,7 +126,7 @@ nightlyTest.each<[what: string, files: Files, change: Files | null, named: strin
   expect(project.journals).toHaveLength(1);
 });
 
-nightlyTest("a file that a linked package imports counts as the peer's code", async () => {
+test("a file that a linked package imports counts as the peer's code", async () => {
   const project = new Project({
     'peer.ts': `import 'linked'; ${PLAIN}`,
     'linked/index.js': `require('./inner.js');`,
@@ -146,7 +141,7 @@ nightlyTest("a file that a linked package imports counts as the peer's code", as
   expect(project.journals).toHaveLength(2);
 });
 
-nightlyTest.each([
+test.each([
   ['a peer that reads nothing', { 'peer.ts': PLAIN }, /resuming campaign-(?!.*unnoticed)/s],
   ['a program', PROGRAM, /resuming campaign-.*no change was found, but the peer runs python3/s],
 ])('a killed shard of %s resumes if it is unchanged', async (_, files, words) => {
@@ -159,7 +154,7 @@ nightlyTest.each([
   expect(await project.run('fuzz --resume --failures results')).toMatchObject(resumed);
 });
 
-nightlyTest('--since starts over after a change in a program', async () => {
+test('--since starts over after a change in a program', async () => {
   const project = new Project(PROGRAM);
   const night = async () => (await project.run(`${SEEDS} 1.. --time 50ms --since results`)).err;
   await night();

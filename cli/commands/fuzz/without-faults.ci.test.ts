@@ -3,15 +3,16 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { readHistory } from '../../../campaign/history/history.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { writeScaffold } from '../init/scaffold.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
+import { foundSeed } from '../../../test/found-seed.ts';
 
 const FUZZ = 'fuzz --jobs 1 --servers 2 --seeds 1..2';
 const SWALLOWED = 'TypeError: id is not a function (adapter.ts:10)';
 
 let cwd, first, file;
-const run = (words) => runProgramAlone(words.split(' '), { cwd });
+const run = (words) => runInFolder(words.split(' '), { cwd });
 const read = (name) => readFileSync(join(cwd, name), 'utf8');
 
 beforeAll(async () => {
@@ -26,7 +27,7 @@ beforeAll(async () => {
     `${FUZZ} --max-failures 1 --shard 1/2 --results results --reporter ${reporters.join(' --reporter ')}`,
   );
   file = JSON.parse(read('out.json')).failures[0].file;
-}, 120_000);
+});
 
 test('every reporter has the failure and the swallowed error', () => {
   expect(first.code).toBe(1);
@@ -66,26 +67,27 @@ test('its file replays', async () => {
     code: 1,
     out: expect.stringContaining('Liveness After Heal'),
   });
-}, 120_000);
+});
 
 test('merge reports it too', async () => {
   expect(await run('merge results')).toMatchObject({
     code: 1,
     out: expect.stringContaining(SWALLOWED),
   });
-}, 120_000);
+});
 
 test('the seeds run if it is known', async () => {
   const { out } = await run(`${FUZZ} --known ${file} --no-shrink --reporter json`);
   expect(JSON.parse(out).seeds.first).toBe('1');
-}, 120_000);
+});
 
 test('a search for several failures reports it after its seeds, and records a baseline', async () => {
-  // This seed has no heal phase, and so passes.
-  const search = 'fuzz --jobs 1 --servers 2 --seeds 34..34';
+  const passes = async (low) => (await run(`replay adaptive-5:${low} --servers 2`)).code === 0;
+  const seed = await foundSeed('no heal phase', 200, passes);
+  const search = `fuzz --jobs 1 --servers 2 --seeds ${seed}..${seed}`;
   expect((await run(`${search} --max-failures 9 --reporter json=baseline.json`)).code).toBe(1);
   expect(JSON.parse(read('baseline.json'))).toMatchObject({
-    seeds: { first: '34' },
+    seeds: { first: `${seed}` },
     failures: [{ property: 'Liveness After Heal', regression: 'without faults' }],
   });
   expect((await run(`${search} --known baseline.json`)).code).toBe(0);

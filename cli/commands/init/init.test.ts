@@ -11,12 +11,12 @@ import { describe, expect, test } from '@jest/globals';
 import { parse } from 'jsonc-parser';
 import { testCommand, testFileName } from '../../../campaign/corpus/test-file.ts';
 import { run } from '../../../test/command-line.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { hasPython } from '../../../test/python.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 import { writeFiles } from '../../../test/write-files.ts';
 import { TEMPLATES } from './templates.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const FILES = [
   '.github/workflows/raft.yml',
@@ -92,10 +92,10 @@ test.each([
 });
 
 describe.each(hasPython ? ['wasm', 'process'] : ['wasm'])('the %s project', (kind) => {
-  nightlyTest('passes a campaign as it is written', async () => {
+  ciTest('passes a campaign as it is written', async () => {
     const cwd = temporaryFolder();
     await run('init', kind, '--directory', cwd);
-    const { code, out } = await runProgramAlone(['fuzz', '--seeds', '1..8', '--jobs', '1'], {
+    const { code, out } = await runInFolder(['fuzz', '--seeds', '1..8', '--jobs', '1'], {
       cwd,
     });
     expect([code, out]).toEqual([0, expect.stringContaining('PASS')]);
@@ -262,7 +262,7 @@ describe("pure: the project's test runner", () => {
         'own.js': '',
       });
       symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
-      await runProgramAlone(['init', 'pure'], { cwd: folder, env: { TMPDIR: folder } });
+      await runInFolder(['init', 'pure'], { cwd: folder, env: { TMPDIR: folder } });
       expect(readFileSync(join(folder, name), 'utf8')).toContain(imported);
     });
   });
@@ -355,7 +355,7 @@ describe('an existing package.json', () => {
 });
 
 ciTest('requires a kind when there is no terminal', async () => {
-  const { code, err } = await runProgramAlone(['init']);
+  const { code, err } = await runInFolder(['init']);
   expect([code, err]).toEqual([2, expect.stringContaining('expected one of class, pure, lab')]);
 });
 

@@ -1,23 +1,19 @@
-// @isolated: it waits for Go and for processes.
 /** Which tests `lab` runs, and which solution a command finds, in and around a student's package. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeAll, expect, jest, test } from '@jest/globals';
-import { runProgramAlone } from '../../../test/program.ts';
+import { beforeAll, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { describeWithGo, GO_ENVIRONMENT } from '../../../lab/go/testing/go.ts';
 import { writeCheckout } from '../../../lab/go/testing/solution.ts';
 import { LAB_TESTS } from '../../../lab/suite/index.ts';
-
-// The first build compiles Go's library.
-jest.setTimeout(900_000);
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const STORED_LAB_RUN =
   'test/compatibility/stored/58558b5f/projects/lab/ported/TestSnapshotBasic3D-1-6dcf05baefe96822.json';
 const CONFIG = 'cli/templates/lab-go/raft-sim.config.ts';
 
 async function type(cwd, line) {
-  const ended = await runProgramAlone(line.split(' '), { cwd, env: GO_ENVIRONMENT });
+  const ended = await runInFolder(line.split(' '), { cwd, env: GO_ENVIRONMENT });
   return {
     code: ended.code,
     out: ended.out,

@@ -1,13 +1,10 @@
 /** The command `raft-sim lab` as a user runs it: with worker threads, and with peers from files. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { runProgramAlone, type Ended } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
-
-jest.setTimeout(300_000);
 
 const directory = temporaryFolder();
 
@@ -67,50 +64,42 @@ describe('many seeds', () => {
     expect([own.code, loaded.code]).toEqual([0, 0]);
   });
 
-  nightlyTest(
-    'fail the same with one worker and with two, and can be replayed (exit code 1)',
-    async () => {
-      const args = ['TestReElection2A', '--seeds', '1..300', '--peer', 'double-vote.ts'];
-      const [one, two] = await Promise.all([
-        run(...args, '--jobs', '1', '--failures', 'traces'),
-        run(...args, '--jobs', '2', '--failures', 'traces'),
-      ]);
-      expect(one.out).toContain('FAILED TestReElection2A with seed ');
-      expect(one.out).toContain('Vote Once: ');
-      expect(unwrapped(one.out)).toContain('; stopped at --max-failures');
-      expect(timeless(two.out)).toBe(timeless(one.out));
-      expect([one.code, two.code]).toEqual([1, 1]);
-      expect(readdirSync(join(directory, 'traces'))).toHaveLength(1);
-      const lastEvent = one.out.match(/^ {4}#.*(?:\n {5,}\S.*)*/gm)!.at(-1)!;
-      const command =
-        / raft-sim lab (TestReElection2A --seeds [0-9]+ --trace --peer double-vote\.ts)$/m;
-      const again = await run(...command.exec(one.out)![1]!.split(' '));
-      expect(unwrapped(again.out)).toContain(`${unwrapped(lastEvent)} `);
-      expect(again.out).toContain('... Failed --');
-      expect(again.code).toBe(1);
-    },
-  );
+  test('fail the same with one worker and with two, and can be replayed (exit code 1)', async () => {
+    const args = ['TestReElection2A', '--seeds', '1..300', '--peer', 'double-vote.ts'];
+    const [one, two] = await Promise.all([
+      run(...args, '--jobs', '1', '--failures', 'traces'),
+      run(...args, '--jobs', '2', '--failures', 'traces'),
+    ]);
+    expect(one.out).toContain('FAILED TestReElection2A with seed ');
+    expect(one.out).toContain('Vote Once: ');
+    expect(unwrapped(one.out)).toContain('; stopped at --max-failures');
+    expect(timeless(two.out)).toBe(timeless(one.out));
+    expect([one.code, two.code]).toEqual([1, 1]);
+    expect(readdirSync(join(directory, 'traces'))).toHaveLength(1);
+    const lastEvent = one.out.match(/^ {4}#.*(?:\n {5,}\S.*)*/gm)!.at(-1)!;
+    const command =
+      / raft-sim lab (TestReElection2A --seeds [0-9]+ --trace --peer double-vote\.ts)$/m;
+    const again = await run(...command.exec(one.out)![1]!.split(' '));
+    expect(unwrapped(again.out)).toContain(`${unwrapped(lastEvent)} `);
+    expect(again.out).toContain('... Failed --');
+    expect(again.code).toBe(1);
+  });
 
-  nightlyTest(
-    'find a view that shows too little, from the start or later (exit code 1)',
-    async () => {
-      const [sloppy, forgetful, unreadable] = await Promise.all(
-        ['sloppy.js', 'forgetful.js', 'unreadable.js'].map((peer) =>
-          run('2A', '--seeds', '1..2', '--peer', peer),
-        ),
-      );
-      expect(unwrapped(sloppy!.out)).toContain(
-        'Peer Contract: n1 returned a malformed value (init) at view, log: ',
-      );
-      expect(unwrapped(forgetful!.out)).toMatch(
-        /Peer Contract: n[1-3] returned a malformed value /,
-      );
-      expect(unwrapped(unreadable!.out)).toMatch(
-        /For n1, `view` threw Error: torn, at .*unreadable\.js:2:/,
-      );
-      expect([sloppy!.code, forgetful!.code, unreadable!.code]).toEqual([1, 1, 1]);
-    },
-  );
+  test('find a view that shows too little, from the start or later (exit code 1)', async () => {
+    const [sloppy, forgetful, unreadable] = await Promise.all(
+      ['sloppy.js', 'forgetful.js', 'unreadable.js'].map((peer) =>
+        run('2A', '--seeds', '1..2', '--peer', peer),
+      ),
+    );
+    expect(unwrapped(sloppy!.out)).toContain(
+      'Peer Contract: n1 returned a malformed value (init) at view, log: ',
+    );
+    expect(unwrapped(forgetful!.out)).toMatch(/Peer Contract: n[1-3] returned a malformed value /);
+    expect(unwrapped(unreadable!.out)).toMatch(
+      /For n1, `view` threw Error: torn, at .*unreadable\.js:2:/,
+    );
+    expect([sloppy!.code, forgetful!.code, unreadable!.code]).toEqual([1, 1, 1]);
+  });
 });
 
 test('one seed explains a failure once, and refers to it when it recurs', async () => {

@@ -1,11 +1,10 @@
 /** A lab failure of a class-based peer, opened by the commands that its report prints. */
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeAll, expect, jest, test } from '@jest/globals';
-import { runProgramAlone, type Ended } from '../../../test/program.ts';
+import { beforeAll, expect, test } from '@jest/globals';
+import { type Ended } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-
-jest.setTimeout(120_000);
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const PEER = ['--peer', resolve('lab/examples/figure-2-raft.ts')];
 const cwd = temporaryFolder();
@@ -13,7 +12,7 @@ let file: string;
 let report: Ended;
 
 function run(args: readonly string[]): Promise<Ended> {
-  return runProgramAlone([...args, ...PEER], { cwd });
+  return runInFolder([...args, ...PEER], { cwd });
 }
 
 beforeAll(async () => {

@@ -1,10 +1,8 @@
-// @isolated: it waits for Go and for processes.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { ended as outcomeOf, runProgramAlone, startProgram } from '../../../test/program.ts';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { ended as outcomeOf, startProgram } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
 import { decodeRun } from '../../../explorer/decode.ts';
 import { describeWithGo, GO_ENVIRONMENT } from '../../../lab/go/testing/go.ts';
 import {
@@ -13,9 +11,7 @@ import {
   UNWRITTEN,
   writeCheckout,
 } from '../../../lab/go/testing/solution.ts';
-
-// The first build compiles Go's library.
-jest.setTimeout(900_000);
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const env = { ...GO_ENVIRONMENT, XDG_CACHE_HOME: temporaryFolder() };
 
@@ -25,7 +21,7 @@ function checkout(...changes) {
 
 /** Runs a command in `cwd`. `text` is its output without line breaks. */
 async function type(cwd, line, ...more) {
-  const ended = await runProgramAlone([...line.split(' '), ...more], { cwd, env });
+  const ended = await runInFolder([...line.split(' '), ...more], { cwd, env });
   return { ...ended, text: ended.out.replaceAll(/\s+/g, ' ') };
 }
 
@@ -59,7 +55,7 @@ describeWithGo("in the folder of a student's package", () => {
     expect(text).toContain('reproduced: the same events');
   });
 
-  nightlyTest('a busy loop is printed before its explanation, which takes long', async () => {
+  test('a busy loop is printed before its explanation, which takes long', async () => {
     const cwd = checkout(['func (rf *Raft) ticker() {', 'func (rf *Raft) ticker() {\nfor {\n}']);
     const child = startProgram(['lab', 'TestOldLeaderReturns'], { cwd, env });
     const outcome = outcomeOf(child);
@@ -138,7 +134,7 @@ describeWithGo("in the folder of a student's package", () => {
     expect((await fuzz(cwd, 12, '--without', 'Liveness After Heal')).verdict).toBe('passed');
   });
 
-  nightlyTest('clearing a vote is no vote, even if a server campaigns as it starts', async () => {
+  test('clearing a vote is no vote, even if a server campaigns as it starts', async () => {
     const cwd = checkout(
       ['go rf.ticker()', 'rf.mu.Lock(); rf.campaign(); rf.mu.Unlock(); $&'],
       ['hasLed bool', '$&; saved int'],
@@ -152,7 +148,7 @@ describeWithGo("in the folder of a student's package", () => {
     expect(text).not.toMatch(/voted for n\d, whose log|voted [^#]* to -1/);
   });
 
-  nightlyTest('a solution that saves its state but forgets a vote gets crashes', async () => {
+  test('a solution that saves its state but forgets a vote gets crashes', async () => {
     const { failures } = await fuzz(checkout(...MISTAKES['vote not persisted']), 100);
     expect(failures).toMatchObject([{ property: 'Restart Truth' }]);
   });

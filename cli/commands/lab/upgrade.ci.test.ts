@@ -1,15 +1,13 @@
 /** Failures of the lab that an earlier release has stored, and whose seeds give other runs in this one. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { runProgramAlone } from '../../../test/program.ts';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-
-jest.setTimeout(300_000);
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 /** Runs a campaign that finds one failure. */
 function storedCampaign(cwd, peer, args) {
-  const run = (...words) => runProgramAlone([...words, '--peer', peer], { cwd });
+  const run = (...words) => runInFolder([...words, '--peer', peer], { cwd });
   const report = async (...words) => JSON.parse((await run(...words, '--reporter', 'json')).out);
   let failure;
   beforeAll(async () => {

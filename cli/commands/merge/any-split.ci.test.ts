@@ -9,7 +9,7 @@ import { createRaftPeer } from '../../../raft/index.ts';
 import { testPeer } from '../../../scenarios/subject.ts';
 import { edit } from '../../../test/journals.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { leading, sized } from '../../../test/tier.ts';
+import { sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
 
 interface Campaign {
@@ -106,7 +106,7 @@ async function told(words: string, results: string, written = ''): Promise<Told>
   return { code, out: timeless(out), files: Object.fromEntries(files) };
 }
 
-describe.each(leading(Object.entries(CAMPAIGNS), 1, 1))(
+describe.each(Object.entries(CAMPAIGNS))(
   '%s',
   (kind, { command, alone = '', inShard = '', files }) => {
     // Votes twice in a term, so that the lab finds something. The others run planted bugs.
@@ -133,7 +133,7 @@ describe.each(leading(Object.entries(CAMPAIGNS), 1, 1))(
           expect(await told(`merge ${results}`, results, files)).toEqual(whole);
           rmSync(results, { recursive: true });
         }),
-        { numRuns: sized({ check: 1, nightly: 100 }), examples: [[7, BACKWARDS, STOPS]] },
+        { numRuns: sized(1), examples: [[7, BACKWARDS, STOPS]] },
       );
     });
   },

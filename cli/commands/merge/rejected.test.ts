@@ -7,9 +7,9 @@ import { edit } from '../../../test/journals.ts';
 import { mutantOf } from '../../../test/mutate.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
-const MUTANTS = sized({ check: 25, nightly: 2_000 });
+const MUTANTS = sized(25);
 
 const results = temporaryFolder();
 
@@ -107,7 +107,7 @@ describe.each(Object.entries(CAMPAIGNS))('%s', (kind, command) => {
     expect(code).toBe(3);
   });
 
-  nightlyTest('damaged results are read, or rejected with a reason', async () => {
+  ciTest('damaged results are read, or rejected with a reason', async () => {
     const [path] = copiesOf(kind, [1]);
     const text = JSON.stringify(JSON.parse(readFileSync(path!, 'utf8')), null, 1);
     const codes = new Set<number>();

@@ -4,9 +4,9 @@ import { join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { edit } from '../../../test/journals.ts';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const STORED = 'test/compatibility/stored';
 const BY_RELEASE = /raft-sim 0\.15\.0 ran th/;
@@ -97,7 +97,7 @@ describe('merge', () => {
       const peer = (name: string) => {
         const text = `import { raft } from 'raft-sim'; export default { ...raft, name: '${name}' };`;
         writeFileSync(join(cwd, 'other.ts'), text);
-        return runProgramAlone(['merge', 'default', '--peer', 'other.ts'], { cwd });
+        return runInFolder(['merge', 'default', '--peer', 'other.ts'], { cwd });
       };
       // The file passes with this code.
       expect(await peer('my-raft')).toMatchObject({
@@ -116,7 +116,7 @@ describe('merge', () => {
     const [path] = filesIn(cwd, '.journal');
     edit(path!, ['inputs'], { 'hosted code': '0123456789abcdef' });
     const args = 'merge . --no-shrink --reporter json'.split(' ');
-    const merge = async () => JSON.parse((await runProgramAlone(args, { cwd })).out);
+    const merge = async () => JSON.parse((await runInFolder(args, { cwd })).out);
     expect(await merge()).toMatchObject({ exitCode: 1, failures: [{ file: expect.any(String) }] });
     for (const field of ['failures', 'failing']) edit(path!, ['done', field], []);
     edit(path!, ['done', 'furtherFailures'], 0);

@@ -9,7 +9,6 @@ import { simulate } from '../../../sim/simulate.ts';
 import { run } from '../../../test/command-line.ts';
 import { JsDebugger, startDebuggee, type Debuggee } from '../../../test/js-debugger.ts';
 import { MAIN, runProgramAlone } from '../../../test/program.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
 
 const CANARY = ['2', '--scenario', 'canary'];
 /** The report of a replay without a debugger, less its last line break. */
@@ -113,7 +112,7 @@ describe('--inspect-at', () => {
     expect(err).toContain(`Stops      before event #114 0.621805s n1 receives ${said} from n2\n`);
   });
 
-  nightlyTest('with --trace the events are printed as they happen', async () => {
+  test('with --trace the events are printed as they happen', async () => {
     const { url, ended, child } = await start(...CANARY, '--inspect-at', '3', '--trace');
     let out = '';
     child.stdout!.on('data', (text: string) => (out += text));
@@ -128,7 +127,7 @@ describe('--inspect-at', () => {
 });
 
 describe('--break-at-violation', () => {
-  nightlyTest('stops before the event that violates the invariant', async () => {
+  test('stops before the event that violates the invariant', async () => {
     const { out } = await plainly(...DOUBLE_VOTE);
     const number = Number(/at event #([0-9]+)/.exec(out)![1]);
     const { url, ended } = await start(...DOUBLE_VOTE, '--break-at-violation');
@@ -145,7 +144,7 @@ describe('--break-at-violation', () => {
   });
 });
 
-nightlyTest('behaves the same from the sources, which are transpiled on load', async () => {
+test('behaves the same from the sources, which are transpiled on load', async () => {
   const debuggee = await startDebuggee([...SOURCES, ...CANARY, '--inspect-at', '114'], root);
   started.push(debuggee);
   const tool = await JsDebugger.attach(debuggee.url);
@@ -163,7 +162,7 @@ nightlyTest('behaves the same from the sources, which are transpiled on load', a
 });
 
 describe('--break-on', () => {
-  nightlyTest('stops before each matching event, and exits with 0 if the run passes', async () => {
+  test('stops before each matching event, and exits with 0 if the run passes', async () => {
     const args = ['3', '--scenario', 'calm', '--servers', '3'];
     const expected = await traced(args, / election timer fires| receives RequestVote/);
     expect(expected.length).toBeGreaterThan(3);
@@ -172,7 +171,7 @@ describe('--break-on', () => {
     expect((await started[0]!.ended).code).toBe(0);
   });
 
-  nightlyTest('combines with the other options', async () => {
+  test('combines with the other options', async () => {
     const elections = await traced(CANARY, /election timer fires/);
     const expected = [...new Set([...elections, 100, 186])].sort((a, b) => a - b);
     expect(expected.length).toBeGreaterThan(3);
@@ -180,7 +179,7 @@ describe('--break-on', () => {
     expect(await stopsOf([...CANARY, ...flags])).toEqual(expected);
   });
 
-  nightlyTest('stops where no peer takes a step, and where one starts', async () => {
+  test('stops where no peer takes a step, and where one starts', async () => {
     const { url } = await start(...CRASHES, '--break-on', 'crash || restart');
     const tool = await JsDebugger.attach(url);
     const crash = (await tool.stop())!;
@@ -209,7 +208,7 @@ describe('--break-on', () => {
 });
 
 describe('the commands of docs/debugging.md stop where documented', () => {
-  nightlyTest.each([
+  test.each([
     ['npm run -s raft-sim -- replay 2 --scenario canary --inspect-at 114', [114]],
     ['npm run -s raft-sim -- replay 2 --scenario canary --break-at-cause', [184]],
     ['npm run -s raft-sim -- replay 2 --scenario canary --break-at-violation', [186]],
@@ -251,7 +250,7 @@ test('reuses an open inspector without waiting for a client', async () => {
 });
 
 describe('the user of the debugger', () => {
-  nightlyTest('may read the clock and print during a step', async () => {
+  test('may read the clock and print during a step', async () => {
     const { url, ended } = await start(...CANARY, '--inspect-at', '100');
     const tool = await JsDebugger.attach(url);
     const frames = (await tool.stop())!;
@@ -278,7 +277,7 @@ describe('the user of the debugger', () => {
     expect(err).toContain('Something was changed during a stop.');
   });
 
-  nightlyTest('may close the window, and the run continues to its end', async () => {
+  test('may close the window, and the run continues to its end', async () => {
     const { url, ended } = await start(...CANARY, '--break-on', 'deliver');
     const tool = await JsDebugger.attach(url);
     await tool.stop();

@@ -2,12 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { edited } from '../../../bench/report-time-bugs.ts';
-import { runProgramAlone } from '../../../test/program.ts';
+import { edited } from '../../../bench/template-bugs.ts';
 import { repairedTemplate } from '../../../test/pure-template.ts';
-import { leading } from '../../../test/tier.ts';
 import { writeFiles } from '../../../test/write-files.ts';
 import { LATE_REPLY, NEEDS_CONNECTIONS } from './testing.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 /** Searches the edited template. `fields` is the source of the configuration's members. */
 async function search(edits, fields: string, ...flags: string[]) {
@@ -22,16 +21,17 @@ async function search(edits, fields: string, ...flags: string[]) {
       export default { peer: raft, ${fields} };`,
   });
   const words = ['search', '--servers', '2', '--depth', '7', ...flags];
-  return { cwd, ...(await runProgramAlone(words, { cwd })) };
+  return { cwd, ...(await runInFolder(words, { cwd })) };
 }
 
 describe('a reply to a server that has restarted', () => {
   test('arrives, and the file of the failure replays', async () => {
     const { cwd, out } = await search([LATE_REPLY], "scenario: 'adaptive-5'");
     expect(out).toContain('VIOLATION of Peer Contract with 7 decisions');
-    expect(
-      await runProgramAlone(['replay', 'failures/search-portfolio.json'], { cwd }),
-    ).toMatchObject({ code: 1, out: expect.stringContaining('reproduced') });
+    expect(await runInFolder(['replay', 'failures/search-portfolio.json'], { cwd })).toMatchObject({
+      code: 1,
+      out: expect.stringContaining('reproduced'),
+    });
   });
 
   test.each(['peer: { ...raft, lateReplies: false }', "scenario: 'connections'"])(
@@ -45,24 +45,18 @@ describe('a reply to a server that has restarted', () => {
 describe('a Raft that relies on connections', () => {
   const MINE = "scenario: 'mine', scenarios: custom";
 
-  test.each(
-    leading(
-      [
-        ["scenario: 'connections'", [], 0],
-        [`${MINE}(tcp.draw)`, [], 0],
-        ["scenario: 'modern-chaos'", [], 1],
-        ["scenario: 'connections'", ['--scenario', 'portfolio'], 1],
-        ["scenario: 'connections'", ['--duplicates'], 1],
-        [`${MINE}((seed, n) => (n > 3 ? n.unsupported() : tcp.draw(seed, n)))`, [], 0],
-        ["scenario: 'unknown'", [], 1],
-        [`${MINE}(() => { throw new Error('needs nine servers'); })`, [], 1],
-        ["scenario: 'connections@macros'", [], 0],
-        ['scenarios: custom(tcp.draw)', ['--scenario', 'mine'], 0],
-      ],
-      0,
-      6,
-    ),
-  )('with %s and %j exits with %d', async (fields, flags, code) => {
+  test.each([
+    ["scenario: 'connections'", [], 0],
+    [`${MINE}(tcp.draw)`, [], 0],
+    ["scenario: 'modern-chaos'", [], 1],
+    ["scenario: 'connections'", ['--scenario', 'portfolio'], 1],
+    ["scenario: 'connections'", ['--duplicates'], 1],
+    [`${MINE}((seed, n) => (n > 3 ? n.unsupported() : tcp.draw(seed, n)))`, [], 0],
+    ["scenario: 'unknown'", [], 1],
+    [`${MINE}(() => { throw new Error('needs nine servers'); })`, [], 1],
+    ["scenario: 'connections@macros'", [], 0],
+    ['scenarios: custom(tcp.draw)', ['--scenario', 'mine'], 0],
+  ])('with %s and %j exits with %d', async (fields, flags, code) => {
     const ended = await search(NEEDS_CONNECTIONS, fields, ...flags);
     const shows = code === 0 ? '2 servers on connections' : 'VIOLATION of Acknowledged Kept';
     expect(ended).toMatchObject({ code, out: expect.stringContaining(shows) });

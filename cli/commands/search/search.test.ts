@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 describe('raft-sim search', () => {
   test('reports the depth up to which there is no violation', async () => {
@@ -62,7 +62,7 @@ EXHAUSTED: no violation within 5 decisions
     expect(out).toContain('no violation within 3 decisions');
   });
 
-  nightlyTest('stops cleanly on SIGINT', async () => {
+  ciTest('stops cleanly on SIGINT', async () => {
     const running = run('search', '--depth', '20');
     setTimeout(() => process.emit('SIGINT', 'SIGINT'), 300);
     const { code, out } = await running;

@@ -1,5 +1,5 @@
 /** Edits of the pure template whose verdict depends on the network of a search. */
-import type { Edit } from '../../../bench/report-time-bugs.ts';
+import type { Edit } from '../../../bench/template-bugs.ts';
 
 /** A server throws if it restarts between an append and its acknowledgement. */
 export const LATE_REPLY: Edit = [

@@ -7,7 +7,7 @@ import { createRaftPeer } from '../../../raft/index.ts';
 import { buildCounterexample } from '../../../record/counterexample/counterexample.ts';
 import { decided, TWO_VOTES } from '../../../record/counterexample/testing.ts';
 import { toMarkdown } from './shrink.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 function runLine(line: string): Promise<Outcome> {
   return run(...line.split(' '));
@@ -43,30 +43,26 @@ describe('raft-sim shrink', () => {
     expect(again.out).toContain('reproduced');
   });
 
-  ciTest(
-    'accepts a failure file, and writes the result next to it',
-    async () => {
-      const failures = join(directory, 'failures');
-      // Stands in for a file written by `fuzz`, whose worker threads do not run under Jest.
-      const source = join(failures, 'vote-once.json');
-      await run('shrink', '2', '--scenario', 'canary', '--runs', '1', '--output', source);
-      const name = readdirSync(failures)[0]!;
-      const { code } = await run('shrink', join(failures, name));
-      expect(code).toBe(0);
-      expect(readdirSync(failures).toSorted()).toEqual(
-        [name, name.replace('.json', '.shrunk.json')].toSorted(),
-      );
-      // Shrinks the result once more; the path stays the same.
-      const small = join(failures, name.replace('.json', '.shrunk.json'));
-      const text = readFileSync(small, 'utf8');
-      expect((await run('shrink', small)).code).toBe(0);
-      expect(readFileSync(small, 'utf8')).toBe(text);
-      expect(readdirSync(failures)).toHaveLength(2);
-    },
-    300_000,
-  );
+  ciTest('accepts a failure file, and writes the result next to it', async () => {
+    const failures = join(directory, 'failures');
+    // Stands in for a file written by `fuzz`, whose worker threads do not run under Jest.
+    const source = join(failures, 'vote-once.json');
+    await run('shrink', '2', '--scenario', 'canary', '--runs', '1', '--output', source);
+    const name = readdirSync(failures)[0]!;
+    const { code } = await run('shrink', join(failures, name));
+    expect(code).toBe(0);
+    expect(readdirSync(failures).toSorted()).toEqual(
+      [name, name.replace('.json', '.shrunk.json')].toSorted(),
+    );
+    // Shrinks the result once more; the path stays the same.
+    const small = join(failures, name.replace('.json', '.shrunk.json'));
+    const text = readFileSync(small, 'utf8');
+    expect((await run('shrink', small)).code).toBe(0);
+    expect(readFileSync(small, 'utf8')).toBe(text);
+    expect(readdirSync(failures)).toHaveLength(2);
+  });
 
-  nightlyTest('reports that the budget ran out', async () => {
+  ciTest('reports that the budget ran out', async () => {
     const file = join(directory, 'budget.json');
     const { code, out } = await runLine(`shrink 2 --scenario canary --runs 5 --output ${file}`);
     expect(code).toBe(0);
@@ -99,7 +95,7 @@ describe('raft-sim shrink', () => {
     expect(code).toBe(2);
   });
 
-  nightlyTest('never replaces a smaller result of the same violation', async () => {
+  ciTest('never replaces a smaller result of the same violation', async () => {
     const file = join(directory, 'kept.json');
     const told = ['shrink', '2', '--scenario', 'canary', '--output', file];
     await run(...told);
@@ -131,7 +127,7 @@ describe('raft-sim shrink', () => {
     expect((await run('replay', file)).out).toContain('reproduced');
   });
 
-  nightlyTest('resumes only from an earlier result of the same failure', async () => {
+  ciTest('resumes only from an earlier result of the same failure', async () => {
     const file = join(directory, 'resumed.json');
     const told = ['shrink', '2', '--scenario', 'canary', '--output', file];
     await run(...told, '--runs', '2');

@@ -31,7 +31,7 @@ describe('for a class', () => {
   let ask;
   beforeAll(async () => {
     ask = stepping(await hostEdited(temporaryFolder(), ASYNC_CLASS));
-  }, 60_000);
+  });
 
   test('code shows the lines after an await, and then the changes', () => {
     const text = ask('goto 9', 'code all');
@@ -89,38 +89,26 @@ test('code that runs differently with probes is not shown', async () => {
   ];
   const ask = stepping(await hostEdited(temporaryFolder(), ASYNC_CLASS, [edit]));
   expect(() => ask('code 5')).toThrow('a run whose code cannot be recorded');
-}, 60_000);
+});
 
-ciTest(
-  'code shows an event of a pure peer, also on a branch',
-  () => {
-    const ask = stepping(raft);
-    expect(ask('code 0')).toMatch(/⇒ .*role = "candidate"/);
-    expect(ask('goto 1', 'crash n1', 'code 1')).toContain("none of the peer's code ran");
-  },
-  120_000,
-);
+ciTest('code shows an event of a pure peer, also on a branch', () => {
+  const ask = stepping(raft);
+  expect(ask('code 0')).toMatch(/⇒ .*role = "candidate"/);
+  expect(ask('goto 1', 'crash n1', 'code 1')).toContain("none of the peer's code ran");
+});
 
-ciTest(
-  'a peer that is not bundled with probes is not said to have run no code',
-  () => {
-    expect(() => stepping(template)('code 0')).toThrow('a run whose code cannot be recorded');
-  },
-  120_000,
-);
+ciTest('a peer that is not bundled with probes is not said to have run no code', () => {
+  expect(() => stepping(template)('code 0')).toThrow('a run whose code cannot be recorded');
+});
 
-ciTest(
-  'the code of a step that changes its frozen state ends at that statement',
-  () => {
-    const cwd = temporaryFolder();
-    for (const file of ['peer.ts', 'raft.ts', 'raft-sim.config.ts']) {
-      const text = readFileSync(`cli/templates/pure/${file}`, 'utf8');
-      writeFileSync(join(cwd, file), text.replace('state: { ...before }', 'state: before'));
-    }
-    const options = { cwd, input: 'code campaign', encoding: 'utf8' };
-    const out = execFileSync(process.execPath, [MAIN, 'step', '1', '--at-violation'], options);
-    expect(out).toContain('FrozenError');
-    expect(out.match(/^>.*/gm).at(-1)).toMatch(/ state.role = 'candidate';$/);
-  },
-  120_000,
-);
+ciTest('the code of a step that changes its frozen state ends at that statement', () => {
+  const cwd = temporaryFolder();
+  for (const file of ['peer.ts', 'raft.ts', 'raft-sim.config.ts']) {
+    const text = readFileSync(`cli/templates/pure/${file}`, 'utf8');
+    writeFileSync(join(cwd, file), text.replace('state: { ...before }', 'state: before'));
+  }
+  const options = { cwd, input: 'code campaign', encoding: 'utf8' };
+  const out = execFileSync(process.execPath, [MAIN, 'step', '1', '--at-violation'], options);
+  expect(out).toContain('FrozenError');
+  expect(out.match(/^>.*/gm).at(-1)).toMatch(/ state.role = 'candidate';$/);
+});

@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { run } from '../../../test/command-line.ts';
 import { stepSession, stepThrough } from '../../../test/stepping.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 import { ExitCode } from '../../output/exit-codes.ts';
 import type { StepOptions } from './step.ts';
 
@@ -133,7 +133,7 @@ describe('inspection', () => {
     );
   });
 
-  nightlyTest('shows the configuration if not all servers vote', async () => {
+  ciTest('shows the configuration if not all servers vote', async () => {
     const modern = answer(await stepThrough(['modern-chaos', 3, 5], ['g 406', 's'])).join('\n');
     expect(modern).toMatch(/^n4 .*; config n1 n4 -> n3 \(joint\) with learners n1 n5;/m);
     expect(answer(await stepThrough(['calm', 1, 3], ['g 100', 's'])).join()).not.toContain(

@@ -8,7 +8,6 @@ import { NOISY_PEER } from '../../../test/noisy-peer.ts';
 import { MAIN, runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { Editor } from './testing.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
 
 /** n4 votes for itself in #167, and for n1 in #184; the vote leaves in #186. */
 const CANARY = { run: 2, scenario: 'canary' };
@@ -77,7 +76,7 @@ test('branches from step-in targets and from the console, as they go over the wi
   expect(transcript()).toMatchSnapshot();
 });
 
-nightlyTest('breakpoints and the end of the configuration may come before the run', async () => {
+test('breakpoints and the end of the configuration may come before the run', async () => {
   const { exceptionBreakpointFilters } = (await editor.initializeRequest()).body!;
   expect(exceptionBreakpointFilters!.map(({ filter }) => filter)).toContain('Log Matching');
   const { body } = await editor.setFunctionBreakpointsRequest({ breakpoints: [{ name: '#170' }] });
@@ -109,7 +108,7 @@ test('steps by server, along a message, to a line, and never past an end', async
   expect([await at('reverseContinue'), await at('stepBack')]).toEqual([0, 0]);
 });
 
-nightlyTest('frames below the top show the past', async () => {
+test('frames below the top show the past', async () => {
   await editor.open({ ...CANARY, at: 'violation' });
   expect([await value('n4.votedFor'), await value('n4.votedFor', 'hover', 2)]).toEqual(['1', '4']);
   expect(await editor.values(await editor.scope('State', 2))).toMatchObject({ votedFor: '4' });
@@ -167,7 +166,7 @@ test('each kind of breakpoint stops just before its event', async () => {
   expect(await at('continue')).toBe(186);
 });
 
-nightlyTest('a run that continues can be paused', async () => {
+test('a run that continues can be paused', async () => {
   await editor.open({ run: 1, scenario: 'chaos' });
   await editor.setFunctionBreakpointsRequest({ breakpoints: [{ name: 'n1.disk.term > 9999' }] });
   const [stop] = await Promise.all([editor.go('continue'), editor.pauseRequest({ threadId: 1 })]);
@@ -270,7 +269,7 @@ export const mine = createRaftPeer({
   expect(transcript()).toContain('"0 then 5\\n"');
 });
 
-nightlyTest('steps into a hosted class, and stops at a breakpoint in it', async () => {
+test('steps into a hosted class, and stops at a breakpoint in it', async () => {
   const peer = join(temporaryFolder(), 'peer.ts');
   const entry = JSON.stringify(resolve('test/guests/glue.ts'));
   writeFileSync(
@@ -292,7 +291,7 @@ nightlyTest('steps into a hosted class, and stops at a breakpoint in it', async 
   expect(await stopAfter('reverseContinue')).toBe(first);
 });
 
-nightlyTest('a run of the lab can be read, and offers no choices', async () => {
+test('a run of the lab can be read, and offers no choices', async () => {
   const cwd = temporaryFolder();
   const text = readFileSync('lab/examples/figure-2-raft.ts', 'utf8');
   writeFileSync(join(cwd, 'raft.ts'), text.replace("'../api/api.ts'", "'raft-sim/lab'"));
@@ -326,41 +325,35 @@ test('errors are reported, and the session continues', async () => {
   expect(await at('next')).toBe(185);
 });
 
-nightlyTest(
-  "follows the editor's conventions for paths and columns, and gives all frames for 0 levels",
-  async () => {
-    await editor.initializeRequest({ adapterID: 'x', pathFormat: 'uri', columnsStartAt1: false });
-    await editor.send('launch', { run: 1, scenario: 'calm', servers: 1, at: 250 });
-    await editor.go('configurationDone');
-    const all = await editor.frames(0);
-    expect([all.length, all[0]!.column]).toEqual([251, 0]);
-    await editor.go('restart');
-    await editor.go('stepIn');
-    const { source: file, line, column } = (await editor.frames())[0]!;
-    expect([file!.path, column]).toEqual([expect.stringMatching(/^file:\/\/\//), 0]);
-    const { body } = await editor.setBreakpointsRequest({ source: file!, breakpoints: [{ line }] });
-    expect(body.breakpoints).toMatchObject([{ verified: true, line }]);
-    await expect(editor.send('modules')).rejects.toThrow('a request that this adapter supports');
-    expect(editor.messages.at(-1)).toMatchObject({ success: false, body: {} });
-  },
-);
+test("follows the editor's conventions for paths and columns, and gives all frames for 0 levels", async () => {
+  await editor.initializeRequest({ adapterID: 'x', pathFormat: 'uri', columnsStartAt1: false });
+  await editor.send('launch', { run: 1, scenario: 'calm', servers: 1, at: 250 });
+  await editor.go('configurationDone');
+  const all = await editor.frames(0);
+  expect([all.length, all[0]!.column]).toEqual([251, 0]);
+  await editor.go('restart');
+  await editor.go('stepIn');
+  const { source: file, line, column } = (await editor.frames())[0]!;
+  expect([file!.path, column]).toEqual([expect.stringMatching(/^file:\/\/\//), 0]);
+  const { body } = await editor.setBreakpointsRequest({ source: file!, breakpoints: [{ line }] });
+  expect(body.breakpoints).toMatchObject([{ verified: true, line }]);
+  await expect(editor.send('modules')).rejects.toThrow('a request that this adapter supports');
+  expect(editor.messages.at(-1)).toMatchObject({ success: false, body: {} });
+});
 
-nightlyTest(
-  'without debugging, runs to the end; what the peer prints stays out of the stream',
-  async () => {
-    const peer = join(temporaryFolder(), 'noisy peer.ts');
-    writeFileSync(peer, NOISY_PEER);
-    await editor.initializeRequest();
-    const configuration = { run: 1, scenario: 'calm', servers: 1, noDebug: true };
-    await editor.send('launch', { ...configuration, peer: pathToFileURL(peer).href });
-    await Promise.all([once(editor, 'terminated'), editor.configurationDoneRequest()]);
-    const events = editor.messages.filter(({ type }) => type === 'event');
-    expect(events.map(({ event }) => event)).toEqual([
-      'initialized',
-      'output',
-      'exited',
-      'terminated',
-    ]);
-    expect(events[2]!.body).toEqual({ exitCode: 0 });
-  },
-);
+test('without debugging, runs to the end; what the peer prints stays out of the stream', async () => {
+  const peer = join(temporaryFolder(), 'noisy peer.ts');
+  writeFileSync(peer, NOISY_PEER);
+  await editor.initializeRequest();
+  const configuration = { run: 1, scenario: 'calm', servers: 1, noDebug: true };
+  await editor.send('launch', { ...configuration, peer: pathToFileURL(peer).href });
+  await Promise.all([once(editor, 'terminated'), editor.configurationDoneRequest()]);
+  const events = editor.messages.filter(({ type }) => type === 'event');
+  expect(events.map(({ event }) => event)).toEqual([
+    'initialized',
+    'output',
+    'exited',
+    'terminated',
+  ]);
+  expect(events[2]!.body).toEqual({ exitCode: 0 });
+});

@@ -58,7 +58,7 @@ function handlerFor(bug: string): string {
 // The last bug is in the service, which no step of a peer calls.
 const BUGS = Object.keys(MARKS)
   .filter((name) => ![...HIDDEN_MISTAKES, 'answer-not-kept'].includes(name))
-  .filter((_, i) => i % sized({ check: 16, nightly: 1 }) === 0);
+  .filter((_, i) => i % Math.ceil(16 / sized(1)) === 0);
 
 test.each(BUGS)(
   '%s: three calls lead to the marked event, its handler and the planted code',

@@ -192,18 +192,14 @@ const INVALID = [
       expect(JSON.parse(found)).toEqual(expected);
     }
 
-    ciTest(
-      'returns what Node returns for random calls',
-      async () => {
-        const folder = temporaryFolder();
-        const sequences = fc.array(calls, { maxLength: 40, size: 'max' });
-        await fc.assert(
-          fc.property(sequences, (sequence) => compare(folder, sequence)),
-          { seed: 1, numRuns: sized({ check: 15, ci: 80, nightly: 5_000 }) },
-        );
-      },
-      600_000,
-    );
+    ciTest('returns what Node returns for random calls', async () => {
+      const folder = temporaryFolder();
+      const sequences = fc.array(calls, { maxLength: 40, size: 'max' });
+      await fc.assert(
+        fc.property(sequences, (sequence) => compare(folder, sequence)),
+        { seed: 1, numRuns: sized(15, 80) },
+      );
+    });
 
     test('rejects the arguments that Node rejects', async () => {
       expect.hasAssertions();
@@ -217,4 +213,4 @@ let inRealm: (settings: Settings) => unknown;
 beforeAll(async () => {
   const main = `import fs from 'node:fs'; export const value = (given) => (${DRIVER})(fs, Buffer, given);`;
   inRealm = await evaluator({ 'sim/main.js': main }, {}, { files: true });
-}, 60_000);
+});

@@ -139,7 +139,7 @@ beforeAll(async () => {
   };
   const run = await evaluator({ 'sim/main.js': PROGRAM }, {}, { files: true });
   simulated = byCase(run({ process: { call } }), calls);
-}, 60_000);
+});
 
 test.each(process.env.NODES?.split(',') ?? [process.execPath])(
   'a realm does what %s does',
@@ -167,5 +167,4 @@ test.each(process.env.NODES?.split(',') ?? [process.execPath])(
       );
     expect(simulated).toEqual(byCase(results, calls));
   },
-  60_000,
 );

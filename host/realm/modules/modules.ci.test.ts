@@ -66,7 +66,7 @@ beforeAll(async () => {
   const args = ['--no-warnings', join(folder, 'node.cjs')];
   inNode = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as string[];
   inRealm = await evaluator({ 'sim/main.cjs': PRELUDE });
-}, 60_000);
+});
 
 test.each(EXPRESSIONS.map((each, at) => [each, at] as const))('%s', (_, argument) => {
   expect(inRealm({ argument })).toBe(inNode[argument]);

@@ -17,7 +17,7 @@ import { traceOf } from './from-recording.ts';
 import { compareTrace, scheduleOfTrace, verifyTrace } from './verify.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 
-const DAMAGES = sized({ check: 80, nightly: 4_000 });
+const DAMAGES = sized(80);
 
 function textOf(recording: AnyRecording): string {
   return printTrace(traceOf(recording));
@@ -166,7 +166,7 @@ ciTest('a file truncated at any point can be read up to that point', () => {
   const whole = parseTrace(TEXT, 'run.jsonl');
   const header = TEXT.indexOf('\n');
   let fullest = 0;
-  for (let at = header; at < TEXT.length; at += sized({ check: 4_999, nightly: 97 })) {
+  for (let at = header; at < TEXT.length; at += Math.ceil(4_999 / sized(1))) {
     const { events, end } = parseTrace(TEXT.slice(0, at), 'run.jsonl');
     expect(end).toBeNull();
     expect(events.length).toBeGreaterThanOrEqual(fullest);

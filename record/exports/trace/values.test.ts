@@ -72,7 +72,7 @@ test('every kind of value comes back equal, with the same verdict', async () => 
       expect(end.verdict).toBe(fails ? 'violation' : 'pass');
       expect(verifyTrace(trace, peer, header.schedule)).toBeNull();
     }),
-    { seed: 1, numRuns: sized({ check: 25, ci: 100, nightly: 3_000 }) },
+    { seed: 1, numRuns: sized(25, 100) },
   );
 });
 
@@ -84,7 +84,7 @@ test('long values that resemble each other come back equal', async () => {
       const bodies = places.map(([at, count]) => items.toSpliced(at, count));
       expect(exactKey(stored(bodies).read)).toBe(exactKey(bodies));
     }),
-    { seed: 1, numRuns: sized({ check: 10, nightly: 2_000 }) },
+    { seed: 1, numRuns: sized(10) },
   );
 });
 

@@ -2,24 +2,30 @@
 import { expect, test } from '@jest/globals';
 import { editedSecond } from '../../../test/edited-peers.ts';
 import { firstAlarm } from '../../../test/first-alarm.ts';
+import { foundSeed } from '../../../test/found-seed.ts';
 
 const INSTALL = "server.effects.push({ type: 'applySnapshot', snapshot });";
 const FIGURE_13 = [INSTALL, `${INSTALL} server.state.lastApplied = snapshot.index;`];
 const APPLIED = 'server.state.lastApplied = input.index;';
 
-/** In this seed, an `applied` input reports less than a snapshot that its server has installed. */
-const alarmOf = (peer) => firstAlarm(peer, 1, 381, 'adaptive-5')?.what;
-
-test('its index may then fall to the one that its service reports', () => {
+/** Whether the index of a server falls in this seed. */
+function falls(low) {
   const peer = editedSecond(FIGURE_13);
-  let falls = 0;
+  let hasFallen = false;
   const step = (config, before, input) => {
     const result = peer.step(config, before, input);
-    if (result.state.lastApplied < before.lastApplied) falls++;
+    hasFallen ||= result.state.lastApplied < before.lastApplied;
     return result;
   };
-  expect(alarmOf({ ...peer, step })).toBeUndefined();
-  expect(falls).toBeGreaterThan(0);
+  firstAlarm({ ...peer, step }, 1, low);
+  return hasFallen;
+}
+
+const seed = foundSeed('an `applied` input reports less than an installed snapshot', 2_000, falls);
+const alarmOf = (peer) => firstAlarm(peer, 1, seed)?.what;
+
+test('its index may then fall to the one that its service reports', () => {
+  expect(alarmOf(editedSecond(FIGURE_13))).toBeUndefined();
 });
 
 test.each([

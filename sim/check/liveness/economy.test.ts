@@ -9,7 +9,7 @@ import { runSchedule } from '../../run.ts';
 import { CALM_CONFIG, type SimulationConfig } from '../../schedule/config.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 import { hastyHeartbeats } from '../../../scenarios/bugs/testing/lab-bugs.ts';
 
 function calm(changes: Partial<SimulationConfig> = {}): Schedule {
@@ -37,7 +37,7 @@ const wholeLog = beating(({ term, log, commitIndex }) =>
 );
 const snapshots = beating(({ term, snapshot }) => snapshot && installSnapshot(term, snapshot));
 
-nightlyTest.each([
+ciTest.each([
   ['too-many-messages', hastyHeartbeats, 0],
   ['too-many-bytes', wholeLog, 0],
   ['too-many-snapshots', snapshots, 1],

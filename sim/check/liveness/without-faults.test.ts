@@ -8,7 +8,7 @@ import { withClients } from '../../../scenarios/subject.ts';
 import { shrinkWithin } from '../../../search/shrink/driver.ts';
 import { promptRaft } from '../../../test/peers/prompt.ts';
 import { leading, sized } from '../../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 import { runSchedule, runToEnd } from '../../run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
@@ -155,8 +155,8 @@ test.each(leading(LAPSES, 3))('%s: a Raft that %s', (code, _, peer) => {
   );
 });
 
-nightlyTest('a Raft that keeps the promise passes all episodes', () => {
-  const count = sized({ check: 2, ci: 40, nightly: 2_000 });
+ciTest('a Raft that keeps the promise passes all episodes', () => {
+  const count = sized(2, 40);
   for (const peer of [PROMPT, READING].map(withClients)) {
     for (const schedule of calmRuns(peer, count, peer.inputs!.length + 2)) {
       const { violation, recovery } = runToEnd(peer, schedule);

@@ -28,9 +28,9 @@ import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { simulate } from '../../simulate.ts';
 import { toDecisions } from '../../to-decisions.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
-const SEEDS = sized({ check: 2, nightly: 3_000 });
+const SEEDS = sized(2);
 const BOUNDS = { depth: 5, maxStates: 100_000, crashes: 1, proposals: 1, timeouts: 2 };
 
 const KINDS = [
@@ -64,7 +64,7 @@ function seen(recording: Recording, node: number, position: number): unknown {
 describe.each(KINDS)('mutable states, %s', (_, saves) => {
   const changing = inPlace(raft, { saves }) as unknown as Peer;
 
-  nightlyTest.each<[string, Peer<never, never>]>([
+  ciTest.each<[string, Peer<never, never>]>([
     ['raft', raft as never],
     ['log shipping', logShipping as never],
     ['a peer that draws random numbers', dicing as never],
@@ -88,7 +88,7 @@ describe.each(KINDS)('mutable states, %s', (_, saves) => {
     }
   });
 
-  nightlyTest('are restored from a checkpoint any number of times', () => {
+  ciTest('are restored from a checkpoint any number of times', () => {
     for (let low = 1; low <= SEEDS; low++) {
       const schedule = drawn(low % 2 === 0 ? 'timed' : 'portfolio', low);
       const straight = runSchedule(changing, schedule).hash;
@@ -105,7 +105,7 @@ describe.each(KINDS)('mutable states, %s', (_, saves) => {
     }
   });
 
-  nightlyTest('are shown with their historical values, forwards and backwards', () => {
+  ciTest('are shown with their historical values, forwards and backwards', () => {
     const { config, ...rest } = drawn('timed', 4);
     const schedule = {
       ...rest,
@@ -131,7 +131,7 @@ describe.each(KINDS)('mutable states, %s', (_, saves) => {
     }
   });
 
-  nightlyTest('appear on the page with their historical values', () => {
+  ciTest('appear on the page with their historical values', () => {
     const schedule = drawn('portfolio', 5);
     const [mine, theirs] = [new Recording(changing, schedule), new Recording(raft, schedule)].map(
       (recording) => {

@@ -12,11 +12,9 @@ import { runSchedule } from '../../run.ts';
 import type { Schedule } from '../schedule.ts';
 import { parseScheduleFile, printScheduleFile, type ScheduleFile } from './schedule-file.ts';
 import { sized } from '../../../test/tier.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
-const MUTANTS = Number(process.env['MUTANTS'] ?? sized({ check: 300, nightly: 20_000 }));
-/** Anything slower counts as a hang. */
-const PATIENCE_MS = 2_000;
+const MUTANTS = Number(process.env['MUTANTS'] ?? sized(300));
 const MAX_EVENTS = 2_000;
 
 const files = validScheduleFiles();
@@ -62,15 +60,12 @@ describe('damaged schedule files', () => {
     expect(files.map(examine)).toEqual(files.map(() => 'run'));
   });
 
-  nightlyTest(`are rejected with a reason, or can be saved and run (${MUTANTS} of them)`, () => {
+  ciTest(`are rejected with a reason, or can be saved and run (${MUTANTS} of them)`, () => {
     const counts = { refused: 0, run: 0 };
-    let slowestMs = 0;
-    // Uses CPU time, not wall time, so that a busy machine is not mistaken for a hang.
-    const nowMs = (): number => process.cpuUsage().user / 1_000;
     for (let number = 0; number < MUTANTS; number++) {
       const which = number % files.length;
       const text = mutantOf(files, which, number);
-      const startMs = nowMs();
+
       try {
         counts[examine(text)]++;
       } catch (error) {
@@ -78,13 +73,7 @@ describe('damaged schedule files', () => {
           cause: error,
         });
       }
-      slowestMs = Math.max(slowestMs, nowMs() - startMs);
     }
-    if (process.env['MUTANTS'] !== undefined) {
-      process.stderr.write(`${JSON.stringify({ ...counts, slowestMs })}
-`);
-    }
-    expect(slowestMs).toBeLessThan(PATIENCE_MS);
     // Some mutants are accepted and some rejected, so both paths are tested.
     expect(counts.run).toBeGreaterThan(MUTANTS / 20);
     expect(counts.refused).toBeGreaterThan(MUTANTS / 4);

@@ -594,7 +594,7 @@ describe('a damaged file', () => {
         }
         expect(outcome(damaged)).toMatch(/^(read|E_[A-Z_]+)$/);
       }),
-      { numRuns: sized({ check: 50, nightly: 5_000 }) },
+      { numRuns: sized(50) },
     );
   });
 
@@ -604,7 +604,7 @@ describe('a damaged file', () => {
       fc.property(fc.constantFrom(...paths), fc.jsonValue({ maxDepth: 3 }), (path, value) => {
         expect(outcome(withField(path, value))).toMatch(/^(read|E_[A-Z_]+)$/);
       }),
-      { numRuns: sized({ check: 50, nightly: 5_000 }) },
+      { numRuns: sized(50) },
     );
   });
 

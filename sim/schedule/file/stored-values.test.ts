@@ -11,7 +11,7 @@ import { commandOf } from '../../node/clients.ts';
 import { runSchedule } from '../../run.ts';
 import { parseScheduleFile, printScheduleFile } from './schedule-file.ts';
 
-const RUNS = { seed: 1, numRuns: sized({ check: 25, ci: 150, nightly: 5_000 }) };
+const RUNS = { seed: 1, numRuns: sized(25, 150) };
 
 /** The replica answers wrongly only if it gets exactly `value`. */
 function peerFor(value, request = () => ({ put: 'other' })) {

@@ -39,7 +39,7 @@ describe('a run is recorded as decisions', () => {
 
   test.each(leading(names, 1, 4))('%s: they take the same steps', (name) => {
     const scenario = scenarioNamed(name)!;
-    for (let seed = 1; seed <= sized({ check: 1, nightly: 60 }); seed++) {
+    for (let seed = 1; seed <= sized(1); seed++) {
       const { schedule, violation } = toDecisions(scenario.peer, drawn(scenario, seed));
       const simulation = simulate({ peer: scenario.peer, ...schedule });
       simulation.run();

@@ -9,7 +9,7 @@ import { shrink } from '../../../search/shrink/shrink.ts';
 import { signatureOf } from '../../check/signature.ts';
 import { toDecisions } from '../../to-decisions.ts';
 import { onConnections } from '../../../scenarios/recipes/connections.ts';
-import { nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 function drawn(name: string, seed: number, peers = 3): Schedule {
   const value = parseSeed(String(seed))!;
@@ -30,7 +30,7 @@ function throwingAt(type: Input['type']): Peer {
 }
 
 describe("a peer's exception", () => {
-  nightlyTest.each(['timer', 'message', 'persisted', 'propose', 'applied'] as const)(
+  ciTest.each(['timer', 'message', 'persisted', 'propose', 'applied'] as const)(
     'at an input of kind %s is recorded and shrunk',
     (type) => {
       const peer = throwingAt(type);
@@ -44,7 +44,7 @@ describe("a peer's exception", () => {
   );
 });
 
-nightlyTest('a violation in the heal phase after decisions is recorded as decisions', () => {
+ciTest('a violation in the heal phase after decisions is recorded as decisions', () => {
   const { peer } = scenarioNamed('canary')!;
   let broken = 0;
   for (let seed = 2; seed <= 20; seed++) {

@@ -18,13 +18,13 @@ import { simulate } from '../../simulate.ts';
 import { allStrategies } from '../../../search/strategies/index.ts';
 import type { Strategy } from '../../../search/strategies/strategy.ts';
 import { sized } from '../../../test/tier.ts';
-import { ciTest, nightlyTest } from '../../../test/tiered-test.ts';
+import { ciTest } from '../../../test/tiered-test.ts';
 
 const WALKS = allStrategies().filter(({ name }) => !['portfolio', 'timed'].includes(name));
 
 const seeds = fc.record({ high: fc.integer(), low: fc.integer() });
 
-const RUNS = sized({ check: 15, nightly: 600 });
+const RUNS = sized(15);
 
 function drawn(strategy: Strategy, seed: Schedule['seed'], peers: number): Schedule {
   return { scenario: 'portfolio', seed, ...strategy.draw(seed, peers) };
@@ -37,7 +37,7 @@ function withoutHeal(schedule: Schedule): Schedule {
 }
 
 describe.each(WALKS)('a walk with strategy $name', (strategy) => {
-  nightlyTest('is deterministic, and the correct peer never fails in it', async () => {
+  ciTest('is deterministic, and the correct peer never fails in it', async () => {
     await fc.assert(
       fc.property(seeds, fc.integer({ min: 1, max: 7 }), (seed, peers) => {
         const schedule = drawn(strategy, seed, peers);
@@ -63,7 +63,7 @@ describe.each(WALKS)('a walk with strategy $name', (strategy) => {
     );
   });
 
-  nightlyTest(
+  ciTest(
     'replays as decisions with the same hash on connections that occasionally break',
     async () => {
       let breaks = 0;

@@ -1,4 +1,4 @@
-/** Prints the outcome of each library entry point for the peer of one row, as JSON. */
+/** Calls each entry point of the library for the peer of one row. */
 import { fuzz, run } from 'raft-sim';
 import { testConformance } from 'raft-sim/conformance';
 import { expectSafe, schedulesFrom, simulate } from 'raft-sim/property';
@@ -6,12 +6,9 @@ import { safetyMatchers } from 'raft-sim/property/jest';
 import { replayRegression } from 'raft-sim/regression';
 import * as peers from './peers.js';
 
-const [name, seed, file] = process.argv.slice(2);
-const peer = Reflect.get(peers, name);
-const [schedule] = schedulesFrom(file);
 const quiet = { failures: null };
 
-const calls = {
+const callsOf = (peer, seed, file, [schedule] = schedulesFrom(file)) => ({
   'run()': () => run(peer, { seed }).verdict,
   'fuzz()': () => fuzz(peer, { seeds: [seed], shrink: false }).verdict,
   'simulate()': () => simulate(peer, schedule, quiet).verdict,
@@ -23,10 +20,10 @@ const calls = {
   'replayRegression()': () => replayRegression(file, peer).verdict,
   'replayRegression(config)': () => replayRegression(file, { peer }).verdict,
   // This stops at the first case that fails, because explaining each takes about a second.
-  'testConformance()': () => (conformanceTests().some(fails) ? 'fails' : 'pass'),
-};
+  'testConformance()': () => (conformanceTests(peer).some(fails) ? 'fails' : 'pass'),
+});
 
-function conformanceTests() {
+function conformanceTests(peer) {
   const bodies = [];
   const register = (_title, body) => bodies.push(body);
   testConformance(Object.assign(register, { skip() {} }), peer);
@@ -50,5 +47,7 @@ function outcomeOf(call) {
   }
 }
 
-const outcomes = Object.entries(calls).map(([column, call]) => [column, outcomeOf(call)]);
-console.log(JSON.stringify(Object.fromEntries(outcomes)));
+export function outcomesOf(name, seed, file) {
+  const calls = Object.entries(callsOf(Reflect.get(peers, name), seed, file));
+  return Object.fromEntries(calls.map(([column, call]) => [column, outcomeOf(call)]));
+}

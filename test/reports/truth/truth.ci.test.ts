@@ -6,9 +6,9 @@ import { conflictOf } from '../../../record/cause/conflict.ts';
 import { OF_PURE_TEMPLATE } from '../../../tools/mutants/designs.ts';
 import { editedTemplate } from '../../edited-peers.ts';
 import { optionsOf } from '../../http/programs.ts';
-import { runProgramAlone } from '../../program.ts';
 import { recordSaved } from '../expect-report.ts';
 import { Team } from '../../stored-failures/team.ts';
+import { runProgramAlone } from '../../program.ts';
 
 const read = (name) => readFileSync(`test/reports/truth/${name}`, 'utf8');
 

@@ -2,11 +2,11 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { runProgramAlone } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { readJournal } from './journal.ts';
 import { Tester } from './tester.ts';
 import { DEFAULT_SCENARIO } from '../../../scenarios/index.ts';
+import { runInFolder } from '../../../test/command-in-folder.ts';
 
 const UNSAVED_VOTE = '6f6dad';
 const UNCONFIRMED_READ = '54eff7';
@@ -32,7 +32,7 @@ test('harmful mutants fail, a harmless one passes, and the command line repeats 
 
   tool('write', UNSAVED_VOTE, join(folder, 'mutant.ts'));
   const args = ['replay', rows[0]!.replay, '--peer', 'mutant.ts#second'];
-  const { code, out } = await runProgramAlone(args, { cwd: folder });
+  const { code, out } = await runInFolder(args, { cwd: folder });
   expect([code, out]).toEqual([1, expect.stringContaining('Effect Ordering')]);
 });
 

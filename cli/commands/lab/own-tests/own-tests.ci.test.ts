@@ -1,4 +1,3 @@
-// @isolated: it waits for Go and for processes.
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
@@ -11,16 +10,12 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, expect, jest, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { describeWithGo, GO_ENVIRONMENT } from '../../../../lab/go/testing/go.ts';
 import { decodeRun } from '../../../../explorer/decode.ts';
 import type { CampaignReport } from '../../../../project/config/reporter.ts';
 import { ended, startProgram, type Ended, type Program } from '../../../../test/program.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
-import { nightlyTest } from '../../../../test/tiered-test.ts';
-
-// The first build compiles Go's library.
-jest.setTimeout(900_000);
 
 const cwd = temporaryFolder();
 const cache = temporaryFolder();
@@ -122,60 +117,49 @@ describeWithGo("a directory's own tests", () => {
     expect(readFileSync(join(cwd, 'out.xml'), 'utf8')).toContain('tests="2" failures="1"');
   });
 
-  nightlyTest(
-    'shards merge to the same result, but only if they are complete and of this code',
-    async () => {
-      await run(`${CAMPAIGN} --jobs 1 --shard 2/2`);
-      expect((await report('merge results --peer service')).reasons).toContain(
-        'shard 1 of 2: no finished result',
-      );
-      await run(`${CAMPAIGN} --jobs 1 --shard 1/2`);
-      const { hash, checks, counts } = whole;
-      expect(await report('merge results --peer service')).toMatchObject({ hash, checks, counts });
-      expect(await run('merge results')).toMatchObject({ code: 2, out: '' });
-      copy('other');
-      appendFileSync(join(cwd, 'other/service.go'), '// changed\n');
-      expect((await run('merge results --peer other')).err).toContain(
-        "a change in the peer's code",
-      );
-    },
-  );
+  test('shards merge to the same result, but only if they are complete and of this code', async () => {
+    await run(`${CAMPAIGN} --jobs 1 --shard 2/2`);
+    expect((await report('merge results --peer service')).reasons).toContain(
+      'shard 1 of 2: no finished result',
+    );
+    await run(`${CAMPAIGN} --jobs 1 --shard 1/2`);
+    const { hash, checks, counts } = whole;
+    expect(await report('merge results --peer service')).toMatchObject({ hash, checks, counts });
+    expect(await run('merge results')).toMatchObject({ code: 2, out: '' });
+    copy('other');
+    appendFileSync(join(cwd, 'other/service.go'), '// changed\n');
+    expect((await run('merge results --peer other')).err).toContain("a change in the peer's code");
+  });
 
-  nightlyTest(
-    'merge notices changed test data, and says that it cannot notice everything',
-    async () => {
-      const merged = await run('merge results --peer service');
-      expect(merged.out + merged.err).toContain('Go tests can read the environment');
-      copy('data');
-      mkdirSync(join(cwd, 'data/testdata/golden'), { recursive: true });
-      writeFileSync(join(cwd, 'data/testdata/golden/want.txt'), '4');
-      const err = expect.stringContaining('a change in the test data');
-      expect(await run('merge results --peer data')).toMatchObject({ code: 3, err });
-    },
-  );
+  test('merge notices changed test data, and says that it cannot notice everything', async () => {
+    const merged = await run('merge results --peer service');
+    expect(merged.out + merged.err).toContain('Go tests can read the environment');
+    copy('data');
+    mkdirSync(join(cwd, 'data/testdata/golden'), { recursive: true });
+    writeFileSync(join(cwd, 'data/testdata/golden/want.txt'), '4');
+    const err = expect.stringContaining('a change in the test data');
+    expect(await run('merge results --peer data')).toMatchObject({ code: 3, err });
+  });
 
-  nightlyTest(
-    'a killed campaign resumes with its options, unless the code has changed',
-    async () => {
-      const child = start(`${CAMPAIGN} --jobs 1 --failures killed`);
-      const directory = join(cwd, 'killed');
-      const isJournal = (name: string): boolean => name.endsWith('.journal');
-      await until(() => existsSync(directory) && readdirSync(directory).some(isJournal));
-      child.kill('SIGKILL');
-      await ended(child);
-      const resume = 'lab --resume --failures killed --peer';
-      copy('edited');
-      appendFileSync(join(cwd, 'edited/service.go'), '// changed\n');
-      expect((await run(`${resume} edited`)).code).toBe(4);
-      expect((await run(`${resume} service --seeds 1..9`)).code).toBe(2);
-      const { out, err } = await run(`${resume} service --reporter json`);
-      expect(err).toMatch(/resuming .*: [1-9]\d* runs done/);
-      expect(JSON.parse(out)).toMatchObject({ hash: whole.hash, checks: whole.checks });
-      expect(readdirSync(directory).filter(isJournal)).toEqual([]);
-    },
-  );
+  test('a killed campaign resumes with its options, unless the code has changed', async () => {
+    const child = start(`${CAMPAIGN} --jobs 1 --failures killed`);
+    const directory = join(cwd, 'killed');
+    const isJournal = (name: string): boolean => name.endsWith('.journal');
+    await until(() => existsSync(directory) && readdirSync(directory).some(isJournal));
+    child.kill('SIGKILL');
+    await ended(child);
+    const resume = 'lab --resume --failures killed --peer';
+    copy('edited');
+    appendFileSync(join(cwd, 'edited/service.go'), '// changed\n');
+    expect((await run(`${resume} edited`)).code).toBe(4);
+    expect((await run(`${resume} service --seeds 1..9`)).code).toBe(2);
+    const { out, err } = await run(`${resume} service --reporter json`);
+    expect(err).toMatch(/resuming .*: [1-9]\d* runs done/);
+    expect(JSON.parse(out)).toMatchObject({ hash: whole.hash, checks: whole.checks });
+    expect(readdirSync(directory).filter(isJournal)).toEqual([]);
+  });
 
-  nightlyTest('replay shows an added print with its virtual time, in the same run', async () => {
+  test('replay shows an added print with its virtual time, in the same run', async () => {
     copy('printing', 'clients.Wait()', 'clients.Wait()\n\tprintln("all clients are done")');
     const { code, out } = await run(`replay ${file} --peer printing --binary debug.test`);
     expect(out).toMatch(/^ +\d+\.\d{6}s {2}all clients are done$/m);
@@ -232,7 +216,7 @@ describeWithGo("a directory's own tests", () => {
     ]);
   });
 
-  nightlyTest('a race fails only with --race, which replay takes from the file', async () => {
+  test('a race fails only with --race, which replay takes from the file', async () => {
     expect((await run('lab TestRace --peer service')).code).toBe(0);
     const { failures } = await report('lab TestRace --peer service --race');
     const { code, out } = await run(`replay ${failures[0]!.file} --peer service`);
@@ -330,7 +314,7 @@ describeWithGo("a directory's own tests", () => {
     expect(result).toMatchObject({ code, out: '' });
   });
 
-  nightlyTest.each([
+  test.each([
     [{ formatVersion: 3 }, 'E_FORMAT_TOO_NEW'],
     [{ test: '../x' }, 'the name of a Go test'],
     [{ test: 'TestGone' }, 'a test of service'],
@@ -341,14 +325,14 @@ describeWithGo("a directory's own tests", () => {
     expect(code).toBe(3);
   });
 
-  nightlyTest('progress names the test that is running', async () => {
+  test('progress names the test that is running', async () => {
     const child = start('lab TestEndless --peer service --seeds 7');
     const end = ended(child);
     child.stderr.on('data', (text: string) => text.includes(' runs, ') && child.kill('SIGINT'));
     expect((await end).err).toContain('0 of 1 runs, 0 failed, running TestEndless with seed 7');
   });
 
-  nightlyTest.each([
+  test.each([
     ['SIGINT', '--seeds 1..9 --jobs 1', 130],
     ['SIGTERM', '--trace', 143],
   ] as const)('%s leaves no process behind (%s)', async (signal, options, code) => {

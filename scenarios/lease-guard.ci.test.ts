@@ -12,7 +12,7 @@ test.each([
   ['the same', guardedRaft],
   ['different', withUnevenLeases(guardedRaft)],
 ])('no read is stale when servers have %s leases', (_, peer) => {
-  for (let low = 1; low <= sized({ check: 3, nightly: 2_500 }); low++) {
+  for (let low = 1; low <= sized(3); low++) {
     const seed = { high: 0, low };
     const { violation } = runSchedule(peer, {
       scenario: 'early',

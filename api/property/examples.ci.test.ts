@@ -5,6 +5,7 @@ import { join, resolve as absolute } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { PACKAGE } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
+import { leading } from '../../test/tier.ts';
 
 /** A project with the built package installed, and a copy of the examples. */
 const root = temporaryFolder();
@@ -56,11 +57,17 @@ function run(command: string): Promise<Outcome> {
 }
 
 describe('the examples with a correct peer pass', () => {
-  test.each([
-    'npx jest --config examples/jest/jest.config.json raft.test',
-    'npx vitest run examples/vitest/raft.test',
-    'node --import tsx --test examples/node-test/raft.test.ts',
-  ])('%s', async (command) => {
+  test.each(
+    leading(
+      [
+        'npx jest --config examples/jest/jest.config.json raft.test',
+        'npx vitest run examples/vitest/raft.test',
+        'node --import tsx --test examples/node-test/raft.test.ts',
+      ],
+      0,
+      1,
+    ),
+  )('%s', async (command) => {
     const { code, output } = await run(command);
     expect({ code, output: code === 0 ? '' : output }).toEqual({ code: 0, output: '' });
   });

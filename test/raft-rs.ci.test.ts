@@ -1,15 +1,14 @@
 /** Builds the adapter for raft-rs as its README says, and fuzzes it. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { delimiter, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { runProgramAlone } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
-import { sized } from './tier.ts';
+import { IS_RELEASE, sized } from './tier.ts';
+import { foundRun } from './found-seed.ts';
 
 const EXAMPLE = resolve('examples/raft-rs');
-const isRun = process.env['RAFT_RS_TESTS'] === '1' || spawnSync('cargo', ['-V']).status === 0;
-
-(isRun ? describe : describe.skip)('raft-rs', () => {
+(IS_RELEASE ? describe : describe.skip)('raft-rs', () => {
   const cwd = temporaryFolder();
 
   beforeAll(() => {
@@ -29,7 +28,7 @@ const isRun = process.env['RAFT_RS_TESTS'] === '1' || spawnSync('cargo', ['-V'])
   }
 
   test('passes with the workarounds, in runs with snapshots, reads and new members', async () => {
-    const seeds = `1..${sized({ check: 40, nightly: 1000 })}`;
+    const seeds = `1..${sized(40)}`;
     const { verdict, failures, checks } = await fuzz('default', seeds);
     expect({ verdict, failures }).toEqual({ verdict: 'passed', failures: [] });
     const evaluated = checks.flatMap(({ name, times }: { name: string; times: number }) =>
@@ -50,10 +49,17 @@ const isRun = process.env['RAFT_RS_TESTS'] === '1' || spawnSync('cargo', ['-V'])
     expect([code, out]).toEqual([1, expect.stringContaining(`VIOLATION of ${property}`)]);
   });
 
-  test.each([
-    [27, 'Peer Contract'],
-    [90, 'Liveness After Heal'],
-  ])('without them, seed %d violates %s', async (seed, property) => {
-    expect((await fuzz('plain', `${seed}..${seed}`)).failures).toMatchObject([{ property }]);
-  });
+  test.each(['Peer Contract', 'Liveness After Heal'])(
+    'without them, a campaign finds a violation of %s',
+    async (property) => {
+      const shows = ({ failures }) => failures[0]?.property === property;
+      const { exitCode } = await foundRun(
+        property,
+        300,
+        (seed) => fuzz('plain', `${seed}..${seed}`),
+        shows,
+      );
+      expect(exitCode).toBe(1);
+    },
+  );
 });

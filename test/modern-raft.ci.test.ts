@@ -7,7 +7,7 @@ import { runSchedule } from '../sim/run.ts';
 import type { Schedule } from '../sim/schedule/schedule.ts';
 import { sized } from './tier.ts';
 
-const SEEDS = sized({ check: 60, nightly: 20_000 });
+const SEEDS = sized(60);
 
 /** Declares no optional inputs, so it receives only those of figure 2. */
 const unasked = { ...modernRaft, inputs: [] };

@@ -5,13 +5,13 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { createLinter } from 'actionlint';
 import { runIn } from './command-line.ts';
-import { MAIN, runProgramAlone } from './program.ts';
+import { MAIN } from './program.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { withoutSpeed } from './timeless.ts';
-import { nightlyTest } from './tiered-test.ts';
+import { runInFolder } from './command-in-folder.ts';
 
 const read = (name: string): string => readFileSync(join('examples/ci', name), 'utf8');
 
@@ -43,18 +43,19 @@ test.each([
       ? join(folder, word)
       : word.replace('junit=', `junit=${folder}/`);
   const results = join(folder, 'results');
-  const environment = { ...process.env };
   for (let part = 1; part <= parts; part++) {
-    for (const [key, value] of Object.entries(variables)) {
-      const number = name === 'kubernetes.yml' ? part - 1 : part;
-      process.env[key] = value.replace('PART', String(number));
-    }
+    const number = name === 'kubernetes.yml' ? part - 1 : part;
+    const own = Object.entries(variables).map(([key, value]) => [
+      key,
+      value.replace('PART', String(number)),
+    ]);
+    jest.replaceProperty(process, 'env', { ...process.env, ...Object.fromEntries(own) });
     const [fuzz] = commandsOf(name, part).filter((command) => !isNightly(command));
     const where = fuzz!.includes('--results') ? [] : ['--results', results];
     const { code, err } = await runIn({}, ...fuzz!.map((word) => inFolder(word)), ...where);
     expect([code, err.includes('E_')]).toEqual([0, false]);
   }
-  process.env = environment;
+  jest.restoreAllMocks();
   const [, merge = ['merge', 'results']] = commandsOf(name, 1).filter((each) => !isNightly(each));
   const { code, printed } = await runIn({}, ...merge.map((word) => inFolder(word)));
   expect([code, printed]).toEqual([0, expect.stringContaining('PASS: no invariant was violated')]);
@@ -88,7 +89,7 @@ test.each(['github.yml', 'github-nightly.yml'])('%s passes its linter', async (n
 
 const hasParallel = spawnSync('parallel', ['--version']).status === 0;
 if (hasParallel) {
-  nightlyTest('parallel.sh gives the same result as a single machine', async () => {
+  test('parallel.sh gives the same result as a single machine', async () => {
     const folder = temporaryFolder();
     const bin = join(folder, 'bin');
     mkdirSync(bin);
@@ -101,11 +102,11 @@ if (hasParallel) {
       env: { PATH, HOME: folder, TMPDIR, NO_COLOR: '1', PARTS: '3', SEEDS: '1..40' },
       encoding: 'utf8',
     });
-    const alone = await runProgramAlone(
+    const alone = await runInFolder(
       ['fuzz', '--scenario', 'adaptive-5', '--seeds', '1..40', '--verbose'],
       { cwd: folder },
     );
-    const merged = await runProgramAlone(['merge', 'results', '--verbose'], { cwd: folder });
+    const merged = await runInFolder(['merge', 'results', '--verbose'], { cwd: folder });
     expect([status, stdout]).toEqual([0, expect.stringContaining('40 runs')]);
     expect(withoutSpeed(merged.out)).toBe(withoutSpeed(alone.out));
   });

@@ -1,4 +1,4 @@
-name: Nightly
+name: Long
 on:
   schedule:
     - cron: '23 1 * * *'
@@ -8,17 +8,12 @@ permissions:
   contents: read
 
 jobs:
-  nightly:
+  long:
     runs-on: ubuntu-latest
-    # GitHub ends a job after six hours, so the run is split into parts.
-    timeout-minutes: 350
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [tests 1/4, tests 2/4, tests 3/4, tests 4/4, versions, campaigns]
-    # This is the image of ci.yml with Cargo, which builds raft-rs.
+    timeout-minutes: 180
+    # ci.yml explains this container.
     container:
-      image: rust:1-bookworm
+      image: buildpack-deps:bookworm
       options: --init
     steps:
       - uses: actions/checkout@v7
@@ -31,4 +26,4 @@ jobs:
           cache: false
       # The checkout belongs to another user than the container's.
       - run: git config --system --add safe.directory '*'
-      - run: .ci/nightly ${{ matrix.part }}
+      - run: .ci/long

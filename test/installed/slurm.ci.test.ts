@@ -1,17 +1,14 @@
 /**
  * Runs the Slurm example on a local two-node cluster. Eight tasks, one of which is killed and
  * restarted, must give the same result as a single machine. Needs Debian's slurm-wlm and munge, and
- * root to start them; CI has both.
+ * root to start them; .ci/release installs them.
  */
-import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
-import { temporaryFolder } from '../temporary-folder.ts';
+import { describe, expect, test } from '@jest/globals';
 import { withoutSpeed } from '../timeless.ts';
+import { IS_RELEASE } from '../tier.ts';
 import { newUser } from './installed.ts';
-
-jest.setTimeout(600_000);
 
 const SEEDS = '1..3000';
 
@@ -30,16 +27,7 @@ scontrol show job 1 --details > jobs.txt
 
 const CLUSTER = resolve('test/installed/slurm-cluster.sh');
 
-/** Whether a cluster starts here. In some containers the daemons lack the privileges. */
-function startsCluster(): boolean {
-  const programs = ['slurmctld', 'slurmd', 'munged'];
-  if (process.getuid?.() !== 0) return false;
-  if (programs.some((name) => spawnSync(name, ['-V']).error !== undefined)) return false;
-  const folder = temporaryFolder();
-  return spawnSync('bash', [CLUSTER, folder, 'true'], { stdio: 'ignore' }).status === 0;
-}
-
-if (startsCluster()) {
+(IS_RELEASE ? describe : describe.skip)('under Slurm', () => {
   test('a job array with a killed task gives the same result as a single machine', async () => {
     const user = await newUser();
     copyFileSync(resolve('examples/ci/slurm.sh'), join(user.folder, 'slurm.sh'));
@@ -55,4 +43,4 @@ if (startsCluster()) {
     expect(withoutSpeed(read('results/report.txt'))).toBe(withoutSpeed(alone));
     expect(read('results/report.xml')).toContain('errors="0"');
   });
-} else test.todo('Slurm, which does not start on this machine');
+});

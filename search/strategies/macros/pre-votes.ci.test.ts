@@ -8,7 +8,7 @@ import { runSchedule } from '../../../sim/run.ts';
 import { sized } from '../../../test/tier.ts';
 import { macros } from '../macros.ts';
 
-const SEEDS = sized({ check: 100, nightly: 5_000 });
+const SEEDS = sized(100);
 
 function elections(preVote: boolean): number {
   let sum = 0;

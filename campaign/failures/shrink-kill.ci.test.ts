@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { parseSeed } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
@@ -15,8 +15,7 @@ import { compare, replay } from './replay.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { sized } from '../../test/tier.ts';
 
-const KILLS = Number(process.env['KILLS'] ?? sized({ check: 1, nightly: 50 }));
-jest.setTimeout(60_000 + KILLS * 60_000);
+const KILLS = Number(process.env['KILLS'] ?? sized(1));
 
 const { name, peer, draw } = scenarioNamed('bug-stale-snapshot-installed')!;
 const seed = parseSeed('1')!;

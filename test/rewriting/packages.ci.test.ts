@@ -1,9 +1,10 @@
-/** Real packages must give the same results after every rewrite as in plain Node. @isolated */
+/** Real packages must give the same results after every rewrite as in plain Node. */
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { asClass, asPurePeer, inNode } from './testing.ts';
+import { leading } from '../tier.ts';
 
 /** A package, one of its modules, and an expression that uses the module as `m`. */
 const USES = [
@@ -39,7 +40,7 @@ const USES = [
   ['path-browserify', 'index.js', "m.default.relative('/a/b/../c', '/a/d')"],
 ] as const;
 
-test.each(USES)('%s/%s', async (name, module, expression) => {
+test.each(leading(USES, 0, 2))('%s/%s', async (name, module, expression) => {
   const folder = temporaryFolder();
   // Only code outside node_modules gets counters.
   cpSync(join('node_modules', name), join(folder, 'copy'), { recursive: true });

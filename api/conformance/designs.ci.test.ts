@@ -5,7 +5,6 @@ import { createModernRaftPeer, modernRaft } from '../../raft/index.ts';
 import type { AnyPeer } from '../../test/metamorphic/layer.ts';
 import { withTicks } from '../../test/metamorphic/timers.ts';
 import * as designs from '../../test/peers/designs.ts';
-import { leading } from '../../test/tier.ts';
 import { conformanceCases, type ConformanceCase } from './cases.ts';
 
 /** Without `sendFailed`, the facts about lost and repeated messages apply too. */
@@ -38,7 +37,7 @@ const MISSING: Readonly<Record<string, readonly string[]>> = {
   'requested-snapshots': ['a follower that lacks only the last entry of a snapshot gets it'],
 };
 
-test.each(leading(VARIANTS, 3, 3))('every fact that applies holds with $name', (peer) => {
+test.each(VARIANTS)('every fact that applies holds with $name', (peer) => {
   const facts = factsOf(peer);
   const missing = facts.filter(({ expected }) => expected === 'missing').map(({ title }) => title);
   expect(missing).toEqual(MISSING[peer.name] ?? []);

@@ -20,19 +20,23 @@ const SCRIPT = '/usr/bin/script';
       writeFileSync(
         peer,
         `import { raft } from 'raft-sim/raft';
+let waits = 50;
 const step: typeof raft.step = (...of) => {
-  for (let i = 0; i < 3e7; i++);
+  if (waits-- > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
   return raft.step(...of);
 };
 export default { ...raft, name: 'slow', step };
 `,
       );
-      const program = `${process.execPath} ${MAIN} replay 1 --peer ${peer}`;
+      const program = `${process.execPath} ${MAIN} replay calm:1 --peer ${peer}`;
       const run = promisify(execFile);
-      const seen = await run(SCRIPT, ['-qec', program, '/dev/null']);
+      const [seen, piped] = await Promise.all([
+        run(SCRIPT, ['-qec', program, '/dev/null']),
+        run('/bin/sh', ['-c', `${program} 2>&1`]),
+      ]);
       expect(seen.stdout).toMatch(NOTICE);
       expect(seen.stdout).toContain('PASS');
-      const piped = await run('/bin/sh', ['-c', `${program} 2>&1`]);
+
       expect(piped.stdout).toContain('PASS');
       expect(piped.stdout).not.toMatch(NOTICE);
     });

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Ended } from '../../../test/program.ts';
 import { AT_MILESTONE, drawKills, isJournalWithSeeds, runKilled } from '../../../test/kill.ts';
 import { parseJournal } from '../../journal/file.ts';
@@ -14,8 +14,7 @@ import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { sized } from '../../../test/tier.ts';
 import { withoutSpeed } from '../../../test/timeless.ts';
 
-const KILLS = Number(process.env['KILLS'] ?? sized({ check: 1, nightly: 50 }));
-jest.setTimeout(60_000 + KILLS * 60_000);
+const KILLS = Number(process.env['KILLS'] ?? sized(1));
 
 const REQUEST =
   'fuzz --scenario bug-snapshot-past-applied --seeds 1..150 --max-failures 30 --jobs 1 --no-shrink --verbose'.split(

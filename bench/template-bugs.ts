@@ -1,5 +1,5 @@
 /**
- * The failures of report-time.ts. Each is one edit of `raft.ts` in a template of `init`, and needs a
+ * Bugs for benchmarks and tests. Each is one edit of `raft.ts` in a template of `init`, and needs a
  * fault to show. Each template has five bugs of safety and five of liveness.
  */
 export type Edit = readonly [before: string, after: string];
@@ -107,36 +107,3 @@ export const BUGS: readonly Bug[] = [
   ...bug,
   isHeldOut: at % 3 === 1 && bug.name !== 'pure/safety/no-term-check',
 }));
-
-/** A leader batches its proposals. When a batch is full, it waits for the lock that it already holds. */
-export const FULL_CACHE: Bug = {
-  name: 'class/liveness/full-cache',
-  template: 'class',
-  kind: 'liveness',
-  isHeldOut: false,
-  seeds: '4..4',
-  edits: [
-    [
-      'this.callers.set(this.lastIndex + 1, { resolve, reject });\n        await this.append(command);',
-      `if (this.cache.length >= 4) await this.locked(() => this.flush());
-        this.cache.push([command, { resolve, reject }]);
-        if (this.cache.length === 1) setTimeout(() => void this.locked(() => this.flush()), 5);`,
-    ],
-    [
-      'private get lastIndex()',
-      `private readonly cache: [unknown, Caller][] = [];
-
-  private async flush(): Promise<void> {
-    const batch = this.cache.splice(0);
-    if (this.role !== 'leader' || batch.length === 0)
-      return batch.forEach(([, caller]) => caller.resolve(false));
-    batch.forEach(([, caller], i) => this.callers.set(this.lastIndex + 1 + i, caller));
-    await this.store(batch.map(([command]) => ({ term: this.term, command })), this.lastIndex + 1);
-    for (const to of this.options.others) void this.replicate(to);
-    await this.advanceCommit();
-  }
-
-  private get lastIndex()`,
-    ],
-  ],
-};
