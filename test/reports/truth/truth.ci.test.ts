@@ -9,6 +9,7 @@ import { optionsOf } from '../../http/programs.ts';
 import { recordSaved } from '../expect-report.ts';
 import { Team } from '../../stored-failures/team.ts';
 import { runProgramAlone } from '../../program.ts';
+import { runInFolder } from '../../command-in-folder.ts';
 
 const read = (name) => readFileSync(`test/reports/truth/${name}`, 'utf8');
 
@@ -19,7 +20,7 @@ async function reportOf(files, options) {
     'peer.js': `import { hostRaft } from 'raft-sim/host';
       export default await hostRaft({ entry: new URL('./adapter.js', import.meta.url), ...${JSON.stringify(options)} });`,
   });
-  const { code, out, err } = await runProgramAlone(
+  const { code, out, err } = await runInFolder(
     'fuzz peer.js --jobs 1 --servers 3 --seeds 1..20'.split(' '),
     project,
   );
@@ -74,7 +75,7 @@ test("a program's original run is explained before it is shrunk", async () => {
 });
 
 test('a stall names the function that handles what repeats, and lists its servers once', async () => {
-  const { out } = await new Team('badHint').run('fuzz');
+  const { out } = await new Team('badHint', runProgramAlone).run('fuzz');
   expect(out).toMatch(/Repeats .* as in (#\d+) .* \1 n\d [^#]* \w+ raft\.mjs:\d+.* In the end:/);
   expect(out).not.toContain(', last index');
 });
