@@ -1,5 +1,4 @@
 /** Stands for `@jest/globals` outside the sandbox. A file that needs more of `jest` must be `@isolated`. */
-import { expect } from '@jest/globals';
 import { ModuleMocker } from 'jest-mock';
 
 type Member = (...args: unknown[]) => unknown;
