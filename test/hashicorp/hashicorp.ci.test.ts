@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Cluster } from '../../api/cluster/index.ts';
 import { readKnownFailures } from '../../campaign/failures/known.ts';
 import { generateRun } from '../../campaign/kinds/fuzz/runs.ts';
@@ -255,17 +255,21 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
   });
 
   // These race in real time, so a busy machine could fail a push.
-  (IS_RELEASE ? test : test.skip)('the plain Go tests confirm the same bugs', () => {
-    const cwd = goProject();
-    cpSync('examples/hashicorp/reproduce', cwd, { recursive: true });
-    const options = { cwd, env: GO_ENV, encoding: 'utf8' } as const;
-    const passing = (...flags) =>
-      spawnSync('go', ['test', '-v', '-vet=off', ...flags], options).stdout.match(
-        /(?<=^--- PASS: )\w+/gm,
-      ) ?? [];
-    // This one shows its bug in half of its runs.
-    const all = new Set([...passing(), ...passing('-run=StuckTransfer', '-count=16')]);
-    const tested = NAMES.filter((name) => !ABSENT.includes(name) && name !== 'non-voter-campaigns');
-    expect(all.size).toBe(tested.length);
+  (IS_RELEASE ? describe : describe.skip)('for a release', () => {
+    test('the plain Go tests confirm the same bugs', () => {
+      const cwd = goProject();
+      cpSync('examples/hashicorp/reproduce', cwd, { recursive: true });
+      const options = { cwd, env: GO_ENV, encoding: 'utf8' } as const;
+      const passing = (...flags) =>
+        spawnSync('go', ['test', '-v', '-vet=off', ...flags], options).stdout.match(
+          /(?<=^--- PASS: )\w+/gm,
+        ) ?? [];
+      // This one shows its bug in half of its runs.
+      const all = new Set([...passing(), ...passing('-run=StuckTransfer', '-count=16')]);
+      const tested = NAMES.filter(
+        (name) => !ABSENT.includes(name) && name !== 'non-voter-campaigns',
+      );
+      expect(all.size).toBe(tested.length);
+    });
   });
 });
