@@ -52,18 +52,21 @@ function eventsWithSteps({ peer, schedule, events }) {
 async function eventsWithCode(count, isFromEnd = false) {
   await page.keyboard.press(isFromEnd ? 'End' : 'Home');
   const found = await page.evaluate(
-    async ([steps, key]) => {
+    async ([steps, isBackwards]) => {
       // The layout of thousands of events would take minutes.
       document.querySelector('.details').style.display = 'none';
+      const key = isBackwards ? 'ArrowLeft' : 'ArrowRight';
       const shown = [];
+      // The events are counted here, because `__explorer.view` follows only after the next frame.
       for (let step = 0; step <= steps; step++) {
-        if (document.querySelector('.code .ran')) shown.push(__explorer.view.at - 1);
+        const at = isBackwards ? __explorer.run.length - step : step;
+        if (document.querySelector('.code .ran')) shown.push(at - 1);
         dispatchEvent(new KeyboardEvent('keydown', { key }));
         await Promise.resolve();
       }
       return shown;
     },
-    [count, isFromEnd ? 'ArrowLeft' : 'ArrowRight'],
+    [count, isFromEnd],
   );
   return found.filter((event) => event >= 0).toSorted((a, b) => a - b);
 }
