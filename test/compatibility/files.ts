@@ -1,8 +1,8 @@
 /** Finds the files in stored/, and the code that each of them needs; see stored/README.md. */
-import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { GO_ENVIRONMENT } from '../../lab/go/testing/go.ts';
+import { installFrameworks } from '../http/programs.ts';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { writeFiles } from '../write-files.ts';
@@ -86,15 +86,8 @@ export function copyProject(project: string): string {
   install('express', resolve('node_modules/express'));
   // The stored properties are written for version 4.
   install('fast-check', resolve('node_modules/fast-check-4'));
-  if (basename(project) === 'koa') install('koa', installKoa());
+  if (basename(project) === 'koa') install('koa', join(installFrameworks(), 'node_modules/koa'));
   return copy;
-}
-
-function installKoa(): string {
-  const cwd = temporaryFolder();
-  cpSync('test/http/frameworks', cwd, { recursive: true });
-  execFileSync('npm', ['ci', '--ignore-scripts', '--prefer-offline', '--loglevel=error'], { cwd });
-  return join(cwd, 'node_modules/koa');
 }
 
 /** The options that select the peer in `file`. The built-in peer and that of a configuration need none. */

@@ -4,6 +4,7 @@ import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { hostRaft, type HostedPeer } from '../../host/host-raft.ts';
 import type { HostOptions } from '../../host/class/host-options.ts';
+import { sharedFolder } from '../shared-folder.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { writeFiles, type Files } from '../write-files.ts';
 
@@ -61,12 +62,15 @@ export const SYNCING: Edit = [
 
 /** Returns a new folder with the packages of frameworks/. It also finds those of the checkout. */
 export function installFrameworks(): string {
-  const root = temporaryFolder();
-  symlinkSync(resolve('node_modules'), join(root, 'node_modules'));
-  const cwd = join(root, 'frameworks');
-  cpSync('test/http/frameworks', cwd, { recursive: true });
-  execFileSync('npm', ['ci', '--ignore-scripts', '--prefer-offline', '--loglevel=error'], { cwd });
-  return cwd;
+  const shared = sharedFolder('frameworks', (root) => {
+    symlinkSync(resolve('node_modules'), join(root, 'node_modules'));
+    const cwd = join(root, 'frameworks');
+    cpSync('test/http/frameworks', cwd, { recursive: true });
+    execFileSync('npm', ['ci', '--ignore-scripts', '--prefer-offline', '--loglevel=error'], {
+      cwd,
+    });
+  });
+  return join(shared, 'frameworks');
 }
 
 export interface Variant {

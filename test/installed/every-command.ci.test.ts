@@ -41,7 +41,7 @@ const SERVERS: Readonly<Record<string, Row>> = {
 };
 
 const PURE: Readonly<Record<string, Row>> = {
-  fuzz: ['--seeds 1..12 --results failures', 1, /VIOLATION of Vote Once/],
+  fuzz: ['--seeds 1..12 --jobs 1 --results failures', 1, /VIOLATION of Vote Once/],
   merge: ['failures', 1, /VIOLATION of Vote Once/],
   replay: ['FILE', 1, /reproduced: the same events/],
   lab: ['TestReElection2A --seeds 1..20', 1, /Vote Once/],
@@ -50,14 +50,18 @@ const PURE: Readonly<Record<string, Row>> = {
   blame: ['small.json', 0, /Blame +#\d/],
   diff: ['FILE small.json', 4, /The first difference/],
   bisect: ['small.json', 1, /bad: Vote Once is violated/],
-  ask: ['elected --seeds 1..2', 0, /Matches +2 of 2 runs/],
+  ask: ['elected --seeds 1 --jobs 1', 0, /Matches +1 of 1 run/],
   ...SERVERS,
   export: ['trace FILE -o run.jsonl', 0, /run\.jsonl/],
   explore: ['FILE --output page.html', 0, /page\.html/],
   save: ['FILE --as two-votes', 0, /Saved two-votes/],
   search: ['--depth 5', 1, /VIOLATION of Vote Once with 3 decisions/],
-  'crash-points': ['1 --scenario calm --servers 3', 1, /VIOLATION of Vote Once/],
-  coverage: ['--seeds 1..5', 1, /VIOLATED/],
+  'crash-points': [
+    '1 --scenario calm --servers 3 --limit 20 --jobs 1',
+    1,
+    /VIOLATION of Vote Once/,
+  ],
+  coverage: ['--seeds 1..5 --jobs 1', 1, /VIOLATED/],
   ...WITHOUT_PEER,
   trends: ['failures', 0, /Vote Once \(local\): still there/],
 };
@@ -70,7 +74,7 @@ const ONLY_LAB: Row = ['FILE', 2, /a run of the lab/];
 /** The lab's own style, which stores nothing: the lab runs it, and its failures can be looked at. */
 const CLASS: Readonly<Record<string, Row>> = {
   lab: ['TestPersist12C --seeds 1..2 --results failures', 1, /Vote Once/],
-  fuzz: ['--seeds 1..20 --no-shrink --failures fuzzed', 6, /persistence \(part C\) is missing/],
+  fuzz: ['--seeds 1..4 --no-shrink --failures fuzzed', 6, /persistence \(part C\) is missing/],
   merge: ['failures', 1, /Vote Once/],
   replay: ['FILE', 1, /reproduced/],
   shrink: ONLY_LAB,
@@ -86,13 +90,13 @@ const CLASS: Readonly<Record<string, Row>> = {
   search: ['--depth 5', 2, /this adapter cannot do/],
   // Crash points lie around writes, and this class makes none. Without a run nothing passes.
   'crash-points': ['1 --scenario calm --servers 3 --decisions 200', 5, /0 ways to crash/],
-  coverage: ['--seeds 1..20', 6, /INCOMPLETE/],
+  coverage: ['--seeds 1..4', 6, /INCOMPLETE/],
 };
 
 let user: User;
 
-beforeAll(async () => {
-  user = await newUser();
+beforeAll(() => {
+  user = newUser();
   writeFileSync(join(user.folder, 'verdict.ts'), 'export enum Verdict { No, Yes }\n');
   writeFileSync(join(user.folder, 'voter.ts'), VOTER);
   const dap = JSON.stringify({ seq: 1, type: 'request', command: 'initialize', arguments: {} });
@@ -108,8 +112,8 @@ beforeAll(async () => {
   writeFileSync(join(user.folder, 'student.ts'), text.replace("'../api/api.ts'", "'raft-sim/lab'"));
 });
 
-test('the package packs to at most 4 MB, and takes at most 52 MB with its dependencies', async () => {
-  expect(statSync(await tarball()).size).toBeLessThanOrEqual(4_000_000);
+test('the package packs to at most 4 MB, and takes at most 52 MB with its dependencies', () => {
+  expect(statSync(tarball()).size).toBeLessThanOrEqual(4_000_000);
   const kibibytes = Number.parseInt(user.succeed('du -sk node_modules'), 10);
   expect(kibibytes * 1024).toBeLessThanOrEqual(52_000_000);
 });

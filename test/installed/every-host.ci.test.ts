@@ -23,8 +23,8 @@ let user: User;
 
 type Ended = readonly [code: number | null, out: string];
 
-beforeAll(async () => {
-  user = await newUser();
+beforeAll(() => {
+  user = newUser();
   for (const name of GUEST) {
     const code = readFileSync(resolve('test/guests', name), 'utf8');
     const seen = code.replace("'../../host/realm/runtime.ts'", "'raft-sim/host'");
@@ -48,7 +48,7 @@ function run(host: string, peer: string, words: string): Ended {
 test.each(HOSTS)('$host: a mistake is found', ({ host, peer, property }) => {
   mkdirSync(join(user.folder, host));
   const broken = expect.stringContaining(`VIOLATION of ${property}`);
-  expect(run(host, peer, 'fuzz --seeds 1..8 --no-shrink')).toEqual([1, broken]);
+  expect(run(host, peer, 'fuzz --seeds 1..8 --jobs 1 --no-shrink')).toEqual([1, broken]);
 });
 
 test('a page takes a WebAssembly peer along', () => {

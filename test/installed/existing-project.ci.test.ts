@@ -3,7 +3,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { writeFiles } from '../write-files.ts';
-import { newUser } from './installed.ts';
+import { newUser, shortenProperties } from './installed.ts';
 
 const TOOLS = ['typescript@5.9', '@types/node@20', 'tsx@4'];
 
@@ -35,15 +35,8 @@ test('is safe', () => {
 });
 `;
 
-test('CommonJS with ts-jest: `init` breaks nothing, and a property test runs', async () => {
-  const user = await newUser(
-    ...TOOLS,
-    'fast-check@4',
-    'jest@30',
-    'ts-jest@29',
-    '@swc/jest',
-    '@swc/core',
-  );
+test('CommonJS with ts-jest: `init` breaks nothing, and a property test runs', () => {
+  const user = newUser(...TOOLS, 'fast-check@4', 'jest@30', 'ts-jest@29', '@swc/jest', '@swc/core');
   const project = writeFiles(join(user.folder, 'project'), {
     'package.json': {
       scripts: { test: 'jest', build: 'tsc' },
@@ -64,20 +57,22 @@ test('CommonJS with ts-jest: `init` breaks nothing, and a property test runs', a
   });
   cpSync('examples/class', join(project, 'class'), { recursive: true });
   user.succeed('npx --no raft-sim init class', project);
+  shortenProperties(project);
   user.succeed('npm run build && npm run typecheck && npm run test:raft-sim', project);
   expect(user.succeed('npm test -- --cacheDirectory ../cache 2>&1', project)).toMatch(
     /Test Suites: 1 passed, 1 total/,
   );
 });
 
-test('ES modules with Vitest: `init --directory` breaks nothing', async () => {
-  const user = await newUser(...TOOLS, 'fast-check@5', 'vitest@4');
+test('ES modules with Vitest: `init --directory` breaks nothing', () => {
+  const user = newUser(...TOOLS, 'fast-check@5', 'vitest@4');
   const project = writeFiles(join(user.folder, 'project'), {
     'package.json': { type: 'module', scripts: { test: 'vitest run', build: 'tsc --noEmit' } },
     'tsconfig.json': { compilerOptions: { ...OPTIONS, module: 'nodenext' } },
     'src/own.test.ts': "import { test } from 'vitest';\ntest('own', () => {});\n",
   });
   user.succeed('npx --no raft-sim init class --directory sim', project);
+  shortenProperties(join(project, 'sim'));
   expect(user.succeed('npm run build && npm test', project)).toMatch(/Files +1 passed \(1\)/);
   user.succeed('npm run typecheck && npm test', join(project, 'sim'));
 });

@@ -7,8 +7,8 @@ import { newUser, type User } from './installed.ts';
 let user: User;
 let folder: string;
 
-beforeAll(async () => {
-  user = await newUser();
+beforeAll(() => {
+  user = newUser();
   ({ folder } = user);
   user.succeed('npx --no raft-sim init pure');
   // Link the development dependencies, to avoid downloading them again.

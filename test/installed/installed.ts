@@ -1,22 +1,21 @@
 /** Packs the package and installs it into a fresh folder, as a user would. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { PACKAGE } from '../program.ts';
+import { sharedFolder } from '../shared-folder.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { IS_RELEASE } from '../tier.ts';
 
-/** The folder of the tarball. All test files share it, and it is removed after the last. */
-const PACKED = join(PACKAGE, 'packed');
-
 /** A user's shell has these variables too. npm and Go need them behind a proxy with its own certificate. */
 const OF_THE_MACHINE =
-  /^(?:PATH|HOME|TMPDIR|NODE_EXTRA_CA_CERTS|SSL_CERT_(?:FILE|DIR)|GOPROXY|(?:HTTPS?|NO)_PROXY)$/i;
+  /^(?:PATH|HOME|TMPDIR|NODE_EXTRA_CA_CERTS|SSL_CERT_(?:FILE|DIR)|GOPROXY|GOGC|(?:HTTPS?|NO)_PROXY)$/i;
 
 const OF_WINDOWS = /^(?:SystemRoot|ComSpec|PATHEXT|TE?MP|USERPROFILE|(?:LOCAL)?APPDATA)$/i;
 
 /** Except for a release, npm does not ask the registry about a package that it has in its cache. */
 const OF_NPM = IS_RELEASE ? {} : { npm_config_prefer_offline: 'true' };
+
+const COPY_WITH_LINKS = { recursive: true, verbatimSymlinks: true };
 
 /** A folder in which the package is installed. */
 export class User {
@@ -47,28 +46,29 @@ export class User {
 }
 
 /** Installs the package, and `others` from the registry, into a new folder. */
-export async function newUser(...others: readonly string[]): Promise<User> {
+export function newUser(...others: readonly string[]): User {
   const user = new User(temporaryFolder());
-  const packages = [await tarball(), ...others].join(' ');
-  user.succeed(`npm install --prefer-offline --no-audit --no-fund ${packages}`);
+  const packages = [tarball(), ...others].join(' ');
+  const install = (folder: string): string =>
+    user.succeed(`npm install --prefer-offline --no-audit --no-fund ${packages}`, folder);
+  if (others.length > 0) install(user.folder);
+  else cpSync(sharedFolder('installed', install), user.folder, COPY_WITH_LINKS);
   return user;
 }
 
-/** Packing builds the project in place, so the first caller packs and the others wait. */
-export async function tarball(): Promise<string> {
-  const done = join(PACKED, 'done');
-  if (mkdirSync(PACKED, { recursive: true }) === undefined) {
-    while (!existsSync(done)) await new Promise((elapsed) => setTimeout(elapsed, 200));
-  } else {
-    try {
-      const scripts = process.env['PREBUILT'] === '1' ? '--ignore-scripts' : '';
-      new User(resolve('.')).succeed(`npm pack ${scripts} --pack-destination ${PACKED}`);
-    } finally {
-      mkdirSync(done);
-    }
+/** The path of the packed package. */
+export function tarball(): string {
+  const folder = sharedFolder('packed', (destination) => {
+    const scripts = process.env['PREBUILT'] === '1' ? '--ignore-scripts' : '';
+    new User(resolve('.')).succeed(`npm pack ${scripts} --pack-destination ${destination}`);
+  });
+  return join(folder, readdirSync(folder)[0]!);
+}
+
+/** Gives the properties that `init` has written to `folder` a fixed seed, and only a few runs. */
+export function shortenProperties(folder: string): void {
+  for (const name of readdirSync(folder).filter((each) => each.endsWith('.test.ts'))) {
+    const text = readFileSync(join(folder, name), 'utf8');
+    writeFileSync(join(folder, name), text.replaceAll(/numRuns: \d+/g, 'seed: 1, numRuns: 2'));
   }
-  return join(
-    PACKED,
-    readdirSync(PACKED).find((name) => name.endsWith('.tgz'))!,
-  );
 }

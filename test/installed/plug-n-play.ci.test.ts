@@ -18,7 +18,7 @@ test.each(leading(TEMPLATES, 0, 1))('%s', async (kind) => {
   // Yarn leaves a cache in the temporary folder.
   user.env['TMPDIR'] = temporaryFolder();
   user.env['YARN_NPM_REGISTRY_SERVER'] = user.succeed('npm config get registry').trim();
-  copyFileSync(await tarball(), join(user.folder, 'raft-sim.tgz'));
+  copyFileSync(tarball(), join(user.folder, 'raft-sim.tgz'));
   expect((await run('init', kind, '--directory', user.folder)).code).toBe(0);
   user.succeed(`npx -y -p ${YARN} -c 'yarn install && yarn run typecheck'`);
   expect(existsSync(join(user.folder, '.pnp.cjs'))).toBe(true);

@@ -32,7 +32,7 @@ afterEach(() => {
   if (user instanceof WindowsUser) spawnSync('wineserver', ['-k'], { env: user.env });
 });
 
-async function prepare(setUp: SetUp): Promise<void> {
+function prepare(setUp: SetUp): void {
   const { manager = 'npm', tools, packages, manifest, files } = setUp;
   const [home, scratch] = [temporaryFolder(), temporaryFolder()];
   user =
@@ -44,7 +44,7 @@ async function prepare(setUp: SetUp): Promise<void> {
   Object.assign(user.env, { PATH: path.join(delimiter), TMPDIR: scratch, WINEPREFIX: home });
   const devDependencies = { ...packages, 'raft-sim': 'file:./raft-sim.tgz' };
   writeFiles(user.folder, { ...files, 'package.json': { ...manifest, devDependencies } });
-  copyFileSync(await tarball(), join(user.folder, 'raft-sim.tgz'));
+  copyFileSync(tarball(), join(user.folder, 'raft-sim.tgz'));
   if (tools !== undefined) {
     user.succeed(NPM.install, writeFiles(home, { 'package.json': { dependencies: tools } }));
   }
@@ -71,12 +71,12 @@ function expectFailure(command: string, peer: string): string {
   return output;
 }
 
-test.each(IS_RELEASE ? [...SET_UPS, UNDER_WINE] : leading(SET_UPS, 0, 2))(
+test.each(IS_RELEASE ? [...SET_UPS, UNDER_WINE] : leading(SET_UPS, 0, 1))(
   '$name: a failure has its lines, replays, is saved and is repaired',
-  async (setUp) => {
+  (setUp) => {
     const { peer = 'raft.ts', property = 'raft.test.ts', imports = '', runner } = setUp;
     const { install, exec, run } = MANAGERS[setUp.manager ?? 'npm'];
-    await prepare(setUp);
+    prepare(setUp);
     const next = user.succeed(`${exec} raft-sim init pure`);
     if (!('typescript' in setUp.packages)) user.succeed(install);
     const tests = runner ?? /^ +(\w+ (?:run )?test.*)/m.exec(next)![1]!;

@@ -85,8 +85,13 @@ test('runs and schedules shrink', async () => {
 }, 120_000);
 `;
 
-/** The first two are the most different. */
+/** Each push tries the first. The tutorial has Jest, and existing-project.ci.test.ts has ts-jest. */
 export const SET_UPS: readonly SetUp[] = [
+  {
+    name: 'Vitest 5',
+    packages: { ...BASE, ...current('vitest') },
+    further: { 'shrinking.test.ts': SHRINKING },
+  },
   {
     name: 'ts-jest with aliases',
     packages: TS_JEST,
@@ -116,11 +121,6 @@ export const SET_UPS: readonly SetUp[] = [
       'class/adapter.ts': readFileSync('examples/class/adapter.ts', 'utf8'),
       'class/raft.ts': readFileSync('examples/class/raft.ts', 'utf8'),
     },
-  },
-  {
-    name: 'Vitest 5',
-    packages: { ...BASE, ...current('vitest') },
-    further: { 'shrinking.test.ts': SHRINKING },
   },
   { name: 'Jest under pnpm', packages: JEST, tools: current('pnpm'), manager: 'pnpm' },
   { name: 'node:test', packages: BASE },

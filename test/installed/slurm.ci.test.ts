@@ -29,7 +29,7 @@ const CLUSTER = resolve('test/installed/slurm-cluster.sh');
 
 (IS_RELEASE ? describe : describe.skip)('under Slurm', () => {
   test('a job array with a killed task gives the same result as a single machine', async () => {
-    const user = await newUser();
+    const user = newUser();
     copyFileSync(resolve('examples/ci/slurm.sh'), join(user.folder, 'slurm.sh'));
     writeFileSync(join(user.folder, 'run.sh'), RUN);
     mkdirSync(join(user.folder, 'cluster'));

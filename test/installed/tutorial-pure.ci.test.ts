@@ -21,7 +21,7 @@ beforeAll(async () => {
   process.env['TMPDIR'] = temporaryFolder();
   // Another version of fast-check may draw other seeds than the pages show.
   const { devDependencies } = JSON.parse(read('package.json'));
-  user = await newUser(...['jest', 'fast-check'].map((it) => `-DE ${it}@${devDependencies[it]}`));
+  user = newUser(...['jest', 'fast-check'].map((it) => `-DE ${it}@${devDependencies[it]}`));
   await follow(user, { ...TUTORIAL, from: '## Create', to: PROPERTY, exitCodes: [0, 0] });
   generatedTest = read(join(user.folder, 'raft.test.ts'));
 });

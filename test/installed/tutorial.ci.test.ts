@@ -5,7 +5,7 @@ import { newUser } from './installed.ts';
 import { followClassTutorial } from './tutorial.ts';
 
 test('the tutorial for classes and the shipped examples work from the tarball', async () => {
-  const user = await newUser();
+  const user = newUser();
   await followClassTutorial(user);
   expect(existsSync(join(user.folder, 'scenarios/regressions/early-vote.test.ts'))).toBe(true);
 

@@ -7,7 +7,7 @@ import { on, once } from 'node:events';
 import { expect } from '@jest/globals';
 import { expectExcerpt } from '../docs/excerpt.ts';
 import { read, STEPPER_PROMPT } from '../docs/pages.ts';
-import type { User } from './installed.ts';
+import { shortenProperties, type User } from './installed.ts';
 
 interface Passage {
   readonly page: string;
@@ -51,6 +51,7 @@ export async function follow(user: User, passage: Passage): Promise<void> {
           const ended = paste(user, command, columns, shown);
           expect({ command, ...ended }).toEqual({ command, ...ended, status: codes.shift() });
           ({ output } = ended);
+          if (command.endsWith(' init class')) shortenProperties(user.folder);
         }
       }
       if (shown !== undefined) expectExcerpt(page, shown, output);

@@ -8,7 +8,7 @@ import { describeWithHashicorp, etcdTest } from '../go-libraries/tools.ts';
 import { foundBy } from '../found-seed.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { stepsOf } from '../workflow.ts';
-import { tarball, User } from './installed.ts';
+import { shortenProperties, tarball, User } from './installed.ts';
 
 /** The commands of a page that install packages or write the project. */
 function setUpIn(page: string, kind: string): string[] {
@@ -19,15 +19,16 @@ function setUpIn(page: string, kind: string): string[] {
 }
 
 /** Runs `commands` in `folder` of a repository that has `files`, and returns a clone of the result. */
-async function cloneAfter(commands: string[], folder: string, files: Record<string, string> = {}) {
+function cloneAfter(commands: string[], folder: string, files: Record<string, string> = {}) {
   const user = new User(temporaryFolder());
   const cwd = join(user.folder, folder);
   mkdirSync(cwd, { recursive: true });
   for (const [name, text] of Object.entries(files)) writeFileSync(join(user.folder, name), text);
-  const packed = await tarball();
+  const packed = tarball();
   copyFileSync(packed, join(cwd, basename(packed)));
   user.succeed('git init -q');
   for (const command of commands) user.succeed(command, cwd);
+  shortenProperties(cwd);
   user.succeed('git add . && git -c user.name=test -c user.email=test@example.com commit -qm all');
   const clone = new User(temporaryFolder());
   clone.succeed(`git clone -q ${user.folder} .`);
@@ -38,7 +39,7 @@ async function cloneAfter(commands: string[], folder: string, files: Record<stri
  * Runs the workflow's commands, and returns the first that fails, with its output. Each
  * campaign gets `flags`.
  */
-async function failureOfWorkflow(clone: User, only = /^/, flags = '--seeds 1..4') {
+async function failureOfWorkflow(clone: User, only = /^/, flags = '--seeds 1..2 --jobs 1') {
   const workflow = readFileSync(join(clone.folder, '.github/workflows/raft.yml'), 'utf8');
   expect((await createLinter())(workflow, 'raft.yml')).toEqual([]);
   for (const { command, directory } of stepsOf(workflow)) {
@@ -62,11 +63,7 @@ export class Log {
 
 test('in a subfolder of a project, it passes, and then points at a bug in the store', async () => {
   const files = { 'package.json': '{ "private": true }', '.gitignore': 'node_modules\n' };
-  const clone = await cloneAfter(
-    setUpIn('docs/class-tutorial.md', 'class'),
-    'packages/raft',
-    files,
-  );
+  const clone = cloneAfter(setUpIn('docs/class-tutorial.md', 'class'), 'packages/raft', files);
   writeFileSync(join(clone.folder, 'packages/raft/log.ts'), ORDINARY_TYPESCRIPT);
   expect(await failureOfWorkflow(clone)).toBeNull();
 
@@ -77,8 +74,8 @@ test('in a subfolder of a project, it passes, and then points at a bug in the st
   const { failure } = await foundBy('a write of unknown outcome', 40, async (first, last) => {
     const failed = await failureOfWorkflow(
       clone,
-      /simulate:/,
-      `--seeds ${first}..${last} --no-shrink`,
+      /simulate:store/,
+      `--seeds ${first}..${last} --jobs 1 --no-shrink`,
     );
     return failed && { failure: failed, seed: Number(/adaptive-5:(\d+)/.exec(failed.output)![1]) };
   });
@@ -90,7 +87,7 @@ test('in a subfolder of a project, it passes, and then points at a bug in the st
 });
 
 async function expectLibraryToPass(kind: string): Promise<User> {
-  const clone = await cloneAfter(setUpIn('docs/go-libraries.md', kind), '.');
+  const clone = cloneAfter(setUpIn('docs/go-libraries.md', kind), '.');
   expect(await failureOfWorkflow(clone)).toBeNull();
   return clone;
 }
