@@ -6,7 +6,13 @@ import { existsSync } from 'node:fs';
 import { describe } from '@jest/globals';
 import { chromium, type Browser } from 'playwright-core';
 
-const CHROMIUM_PATHS = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
+/** The first has no user interface, and so costs the least. */
+const CHROMIUM_PATHS = [
+  'chromium-headless-shell',
+  'chromium',
+  'chromium-browser',
+  'google-chrome',
+].map((name) => `/usr/bin/${name}`);
 const wanted = process.env['EXPLORER_BROWSER'] ?? '';
 const executable = wanted.includes('/') ? wanted : CHROMIUM_PATHS.find((path) => existsSync(path));
 

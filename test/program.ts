@@ -34,8 +34,15 @@ export type Program = ChildProcessByStdio<null, Readable, Readable>;
 
 /** The variables that a command sees. */
 export function environmentOf({ env }: ProgramOptions): NodeJS.ProcessEnv {
-  const { PATH = '', TMPDIR } = process.env;
-  return { PATH, TMPDIR, NO_COLOR: '1', NODE_COMPILE_CACHE: join(PACKAGE, 'compiled'), ...env };
+  const { PATH = '', TMPDIR, GOGC } = process.env;
+  return {
+    PATH,
+    TMPDIR,
+    GOGC,
+    NO_COLOR: '1',
+    NODE_COMPILE_CACHE: join(PACKAGE, 'compiled'),
+    ...env,
+  };
 }
 
 /** Starts `raft-sim ...args`, without colours and without anything on stdin. */
