@@ -95,7 +95,8 @@ describe('refusals', () => {
     const [one, two] = await Promise.all(
       ['1', '2'].map(async (jobs) => {
         const flags = `--seeds 1..12 --jobs ${jobs} --reporter json`.split(' ');
-        const { out } = await runInFolder(['fuzz', '--peer', 'examples/class/peer.ts', ...flags]);
+        const args = ['fuzz', '--peer', resolve('examples/class/peer.ts'), ...flags];
+        const { out } = await runInFolder(args, { cwd: temporaryFolder() });
         return (JSON.parse(out) as CampaignReport).refusals;
       }),
     );
