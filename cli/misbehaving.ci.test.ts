@@ -93,12 +93,12 @@ test('a slow step is not blamed for the memory that earlier steps have taken', a
   // Each of 40 steps keeps 16 MB, and then lasts for more than one poll of the watchdog.
   const keeps = `if (!isMainThread && kept.length < 40) {
     kept.push(Array(2e6).fill(0.5));
-    for (const end = uptime() + (kept.length > 25 ? 0.3 : 0.02); uptime() < end; );
+    for (const end = uptime() + (kept.length > 25 ? 0.3 : 0.02); uptime() < end; ) wait(cell, 0, 0, 10);
   }`;
   const text = `import { raft } from 'raft-sim/raft';
     import { uptime } from 'node:os';
     import { isMainThread } from 'node:worker_threads';
-    const kept = [];\n${steps(keeps)}`;
+    const [kept, { wait }, cell] = [[], Atomics, new Int32Array(new SharedArrayBuffer(4))];\n${steps(keeps)}`;
   writeFileSync(join(directory, 'large.mjs'), text);
   const args = 'fuzz large.mjs --scenario calm --servers 3 --seeds 1..1 --jobs 1'.split(' ');
   expect(await runProgramAlone(args, { cwd: directory })).toMatchObject({ code: 0 });

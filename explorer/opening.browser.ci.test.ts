@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { describeInBrowser, launchBrowser } from '../test/browser.ts';
+import { runInFolder } from '../test/command-in-folder.ts';
 import { runProgramAlone } from '../test/program.ts';
 import { temporaryFolder } from '../test/temporary-folder.ts';
 
@@ -102,7 +103,7 @@ describeInBrowser('the first screen', () => {
     remove('wal-peer.ts', /disk(?:Errors|Damage): true,/g);
     const peer = ['--peer', 'wal-peer.ts'];
     const flags = '--servers 3 --seeds 1..20 --jobs 1'.split(' ');
-    await runProgramAlone(['fuzz', ...peer, ...flags], { cwd });
+    await runInFolder(['fuzz', ...peer, ...flags], { cwd });
     const shrunk = join(cwd, 'failures/.shrunk');
     await explore(cwd, [join(shrunk, readdirSync(shrunk)[0]!), ...peer], async (page) => {
       expect(await page.textContent('.headline h2')).toContain('Recovery Truth');

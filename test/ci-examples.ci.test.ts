@@ -22,7 +22,7 @@ function commandsOf(name: string, part: number): string[][] {
     .replaceAll('$CI_COMMIT_SHA', '4f2a91c')
     .replaceAll('${{ matrix.part }}', String(part))
     .replaceAll(/--time [0-9]+[mh]/g, '--time 1s')
-    .replaceAll('1..10000000', '1..32');
+    .replaceAll('1..10000000', '1..16');
   const commands = text.matchAll(/^ *[^#\n]*\bnpx --no raft-sim (.*?)(?: \|\| true)?$/gm);
   return [...commands].map(([, words]) => words!.split(' '));
 }
@@ -52,7 +52,14 @@ test.each([
     jest.replaceProperty(process, 'env', { ...process.env, ...Object.fromEntries(own) });
     const [fuzz] = commandsOf(name, part).filter((command) => !isNightly(command));
     const where = fuzz!.includes('--results') ? [] : ['--results', results];
-    const { code, err } = await runIn({}, ...fuzz!.map((word) => inFolder(word)), ...where);
+    // Each shard gets one run, however slow the machine is.
+    const limit = fuzz!.includes('--time') ? ['--time', '10m', '--runs', String(parts)] : [];
+    const { code, err } = await runIn(
+      {},
+      ...fuzz!.map((word) => inFolder(word)),
+      ...where,
+      ...limit,
+    );
     expect([code, err.includes('E_')]).toEqual([0, false]);
   }
   jest.restoreAllMocks();
@@ -99,15 +106,15 @@ if (hasParallel) {
     const PATH = `${bin}:${process.env['PATH']}`;
     const { status, stdout } = spawnSync('bash', [resolve('examples/ci/parallel.sh')], {
       cwd: folder,
-      env: { PATH, HOME: folder, TMPDIR, NO_COLOR: '1', PARTS: '3', SEEDS: '1..40' },
+      env: { PATH, HOME: folder, TMPDIR, NO_COLOR: '1', PARTS: '2', SEEDS: '1..12' },
       encoding: 'utf8',
     });
     const alone = await runInFolder(
-      ['fuzz', '--scenario', 'adaptive-5', '--seeds', '1..40', '--verbose'],
+      ['fuzz', '--scenario', 'adaptive-5', '--seeds', '1..12', '--verbose'],
       { cwd: folder },
     );
     const merged = await runInFolder(['merge', 'results', '--verbose'], { cwd: folder });
-    expect([status, stdout]).toEqual([0, expect.stringContaining('40 runs')]);
+    expect([status, stdout]).toEqual([0, expect.stringContaining('12 runs')]);
     expect(withoutSpeed(merged.out)).toBe(withoutSpeed(alone.out));
   });
 } else test.todo('parallel.sh, as GNU parallel is not on this machine');

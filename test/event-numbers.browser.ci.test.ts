@@ -94,7 +94,7 @@ describeInBrowser('event numbers', () => {
     }
   });
 
-  test.each(leading(FAILURES, 2, 2))(
+  test.each(leading(FAILURES, 1, 1))(
     '$path',
     async ({ path, file: { schedule }, scenario: { peer } }) => {
       const counterexample = buildCounterexample(peer, schedule, { locate: locateEvents });

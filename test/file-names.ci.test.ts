@@ -14,6 +14,7 @@ import { Editor } from '../cli/servers/dap/testing.ts';
 import { decodeRun } from '../explorer/decode.ts';
 import { MAIN, PACKAGE, runProgramAlone } from './program.ts';
 import { ELECTING_RAFT } from './pure-template.ts';
+import { runInFolder } from './command-in-folder.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { leading } from './tier.ts';
 
@@ -99,7 +100,7 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
   });
 
   test('a saved test imports it', async () => {
-    await run('save', shrunk(), '--as', 'saved');
+    await runInFolder(['save', shrunk(), '--as', 'saved', '--peer', peer], { cwd });
     const text = read(join(cwd, 'scenarios/regressions/saved.test.ts'));
     const [, literal] = /as tested \} from '(.*)';/.exec(text)!;
     const url = new URL(literal!.replaceAll('\\', ''), 'file:///scenarios/regressions/');

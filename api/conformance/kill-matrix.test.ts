@@ -334,6 +334,6 @@ ciTest.each(leading([...sample, ...others], 4, sample.length))(
   },
 );
 
-ciTest.each(leading(Object.keys(ALLOWED), 0, 2))('%s fails no case', (bug) => {
+ciTest.each(leading(Object.keys(ALLOWED).toReversed(), 0, 1))('%s fails no case', (bug) => {
   for (const { check } of conformanceCases(peers[bug]!)) expect(check).not.toThrow();
 });

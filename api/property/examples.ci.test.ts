@@ -1,11 +1,19 @@
 /** Runs the examples as users do: with their own runners, in separate processes. */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve as absolute } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { PACKAGE } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { leading } from '../../test/tier.ts';
+import { leading, sized } from '../../test/tier.ts';
 
 /** A project with the built package installed, and a copy of the examples. */
 const root = temporaryFolder();
@@ -21,6 +29,13 @@ beforeAll(() => {
   }
   for (const name of ['jest', 'vitest', 'node-test', 'double-vote.ts']) {
     cpSync(join('examples', name), join(root, 'examples', name), { recursive: true });
+  }
+  for (const name of ['jest', 'vitest', 'node-test']) {
+    const path = join(root, 'examples', name, 'raft.test.ts');
+    writeFileSync(
+      path,
+      readFileSync(path, 'utf8').replaceAll(/numRuns: \d+/g, `numRuns: ${sized(10)}`),
+    );
   }
   writeFileSync(join(root, 'package.json'), '{"type":"module"}');
 });

@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { runInFolder } from '../../test/command-in-folder.ts';
 import { projectWith } from '../../test/linked-project.ts';
 import { writeFiles } from '../../test/write-files.ts';
 
@@ -93,7 +94,7 @@ test.each([
   ['has loaded other code', 'stale.mjs', 6, 'could not repeat this failure', 'skip'],
   ['has loaded nothing', 'broken.mjs', 6, 'could not repeat this failure', 'skip'],
   ['has found no module', undefined, 6, 'no command is known to have repeated', 'good'],
-])('what a pass says of a failure whose trial %s', (_, peerModule, status, words, commit) => {
+])('what a pass says of a failure whose trial %s', async (_, peerModule, status, words, commit) => {
   const cwd = projectWith({
     'peer.mjs': FAULTY,
     'stale.mjs': peerWith(''),
@@ -103,15 +104,22 @@ test.each([
   });
   const [, file] = / File (\S+)/.exec(node(cwd, 'test/main.mjs').text);
   writeFiles(cwd, { 'peer.mjs': peerWith('') });
-  const open = (...command) => node(cwd, MAIN, ...command, file, '--peer', 'peer.mjs');
-  const replay = open('replay');
+  const open = async (...command) => {
+    const { code, out, err } = await runInFolder([...command, file, '--peer', 'peer.mjs'], { cwd });
+    return { status: code, text: (out + err).replaceAll(/\s+/g, ' ') };
+  };
+  const replay = await open('replay');
   expect(replay).toEqual({ status, text: expect.stringContaining(words) });
   // Both failed trials leave the same mark in the file, so one of them is enough for the other commands.
   if (peerModule === 'broken.mjs') return;
-  const [step, save, bisect] = [open('step'), open('save', '--as', 'x'), open('bisect')];
+  const [step, save, bisect] = [
+    await open('step'),
+    await open('save', '--as', 'x'),
+    await open('bisect'),
+  ];
   expect(step.text).toContain(words);
   expect(bisect.text).toContain(`${commit}:`);
-  const known = node(cwd, MAIN, 'fuzz', '--known', file, '--peer', 'peer.mjs', '--seeds', '1');
+  const known = await open('fuzz', '--seeds', '1', '--known');
   for (const { text } of [replay, step, save, known])
     expect(/is gone|fixed already|no longer fail/.test(text)).toBe(peerModule === 'peer.mjs');
 });

@@ -10,7 +10,7 @@ function project(code: string): string {
   const cwd = temporaryFolder();
   const text = `import { createRaftPeer } from 'raft-sim/raft';
 const peer = createRaftPeer({ mayVoteFor: () => true });
-const { exit } = process;
+const [{ exit, kill, pid }, { wait }, cell] = [process, Atomics, new Int32Array(new SharedArrayBuffer(4))];
 const kept = [];
 export default {
   ...peer,
@@ -24,6 +24,9 @@ export default {
   writeFileSync(join(cwd, 'peer.mjs'), text);
   return cwd;
 }
+
+/** A loop that never ends, and leaves the processor to other tests. */
+const HANG = 'for (;;) wait(cell, 0, 0, 20);';
 
 const FUZZ = 'fuzz --peer peer.mjs --strategy macros --servers 3 --seeds 1..8 --jobs 1';
 const REPORTS =
@@ -42,9 +45,9 @@ function expectReports(cwd: string, out: string): void {
 }
 
 const PEERS: readonly (readonly [name: string, code: string, words: RegExp])[] = [
-  ['hangs in a candidate', 'if (isSmall) for (;;);', /ended early: n\d still busy .*peer\.mjs:10/],
+  ['hangs in a candidate', `if (isSmall) ${HANG}`, /ended early: n\d still busy .*peer\.mjs:10/],
   ['exits in a candidate', 'if (isSmall) exit(0);', /ended early: .*exited/],
-  ['hangs when it is frozen', 'if (isFrozen) for (;;);', /not confirmed: n\d still busy/],
+  ['hangs when it is frozen', `if (isFrozen) ${HANG}`, /not confirmed: n\d still busy/],
   [
     'leaks in a candidate',
     'while (isSmall) kept.push(Array(1e5).fill(kept));',
@@ -88,8 +91,7 @@ test('the headline precedes shrinking, and a signal leaves time for the best rep
     }
     if (isFrozen && existsSync('sent') && !kept[0]) kept.push(writeSync(1, 'slow\\n'), wait(cell, 0, 0, 2_500));`);
   const path = join(cwd, 'peer.mjs');
-  const head = `import { existsSync, writeFileSync, writeSync } from 'node:fs';
-const [{ wait }, cell, { kill, pid }] = [Atomics, new Int32Array(new SharedArrayBuffer(4)), process];`;
+  const head = `import { existsSync, writeFileSync, writeSync } from 'node:fs';`;
   writeFileSync(path, `${head}\n${readFileSync(path, 'utf8')}`);
   const { code, out } = await runProgramAlone(FUZZ.split(' '), { cwd });
   expect(out).toMatch(
@@ -102,8 +104,7 @@ test('a signal just after a violation leaves its file, even if the reruns are sl
   // Each run that follows the report takes longer than a worker normally gets after a signal.
   const cwd = project(`if (!kept[0] && existsSync('slow')) kept.push(wait(cell, 0, 0, 2_200));`);
   const path = join(cwd, 'peer.mjs');
-  const head = `import { existsSync } from 'node:fs';
-const [{ wait }, cell] = [Atomics, new Int32Array(new SharedArrayBuffer(4))];`;
+  const head = `import { existsSync } from 'node:fs';`;
   writeFileSync(path, `${head}\n${readFileSync(path, 'utf8')}`);
   const child = startProgram(FUZZ.split(' '), { cwd });
   const outcome = ended(child);
@@ -124,8 +125,7 @@ test('a signal during a diagnosis does not make a known failure new', async () =
   }`);
   const path = join(cwd, 'peer.mjs');
   const head = `import { existsSync } from 'node:fs';
-import { isMainThread } from 'node:worker_threads';
-const [{ wait }, cell, { kill, pid }] = [Atomics, new Int32Array(new SharedArrayBuffer(4)), process];`;
+import { isMainThread } from 'node:worker_threads';`;
   writeFileSync(path, `${head}\n${readFileSync(path, 'utf8')}`);
   const fuzz = (...args) => runProgramAlone([...FUZZ.split(' '), '--no-shrink', ...args], { cwd });
   await fuzz('--max-failures', '9', '--failures', 'known');
@@ -135,11 +135,11 @@ const [{ wait }, cell, { kill, pid }] = [Atomics, new Int32Array(new SharedArray
 });
 
 /** Hangs in every run that is frozen, as reruns are. */
-const FROZEN = 'if (isFrozen) for (;;);';
+const FROZEN = `if (isFrozen) ${HANG}`;
 
 test.each([
   ['lab TestReElection2A --seeds 2..200 --jobs 1', /FAILED TestReElection2A/],
-  ['crash-points 1 --scenario calm --limit 20', /VIOLATION of/],
+  ['crash-points 1 --scenario calm --limit 20 --jobs 1', /VIOLATION of/],
 ])('%s reports a failure whose rerun hangs', async (command, words) => {
   const args = `${command} --peer peer.mjs --patience 2s`.split(' ');
   const { code, out } = await runProgramAlone(args, { cwd: project(FROZEN) });
@@ -152,13 +152,13 @@ test.each([FUZZ, 'shrink 1 --peer peer.mjs --strategy macros --servers 3'])(
   '%s keeps the best schedule if that cannot be run again',
   async (command) => {
     const cwd = project(`if (isSmall) writeFileSync('hangs', '');
-    if (existsSync('hangs')) for (;;);`);
+    if (existsSync('hangs')) ${HANG}`);
     const path = join(cwd, 'peer.mjs');
     const text = `import { existsSync, writeFileSync } from 'node:fs';\n${readFileSync(path, 'utf8')}`;
     writeFileSync(path, text);
     const { out } = await runProgramAlone(`${command} --patience 2s`.split(' '), { cwd });
     const [, file] = /^ +Best .*? (\S+shrunk\S+)/ms.exec(out) ?? [out];
-    writeFileSync(path, text.replace('for (;;);', ';'));
+    writeFileSync(path, text.replace(HANG, ';'));
     const replayed = await runProgramAlone(['replay', file!, '--peer', 'peer.mjs'], { cwd });
     expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining('Vote Once')]);
   },

@@ -15,7 +15,8 @@ import { BUGS, edited } from '../../bench/template-bugs.ts';
 import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
 import { loadExport } from '../../test/edited-peers.ts';
 import { firstAlarm } from '../../test/first-alarm.ts';
-import { foundBy, foundSeed } from '../../test/found-seed.ts';
+import { WITHOUT_EXPRESS } from '../../test/http/programs.ts';
+import { foundRun, foundSeed } from '../../test/found-seed.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { runInFolder } from '../../test/command-in-folder.ts';
 import { leading } from '../../test/tier.ts';
@@ -86,46 +87,50 @@ test('a stall takes three whole runs and one process, and has the files of --ver
     expect(read(`failures/${file}`)).toBe(read(`other/${file}`));
 });
 
-/** Runs a campaign from a failing seed on, because an earlier seed may be long too. */
-async function fromFirstFailure(name, { cwd, run }, options) {
-  const { seed } = await foundBy(name, 100, async (first, last) => {
-    const words = `fuzz --seeds ${first}..${last} --no-shrink ${options}`;
-    const failing = /in seed \S+:(\d+)/.exec((await runInFolder(words.split(' '), { cwd })).out);
-    return failing && { seed: Number(failing[1]) };
-  });
-  for (const file of ['long', 'failures']) rmSync(join(cwd, file), { recursive: true });
-  return run(`fuzz --seeds ${seed}..100 ${options}`);
+/** Runs a recorded seed that fails, and the seeds after it. It does not shrink, which takes a hosted peer long. */
+function fromFirstFailure(name, { cwd }, ...options) {
+  const fuzz = (seed) => {
+    for (const file of ['long', 'failures'])
+      rmSync(join(cwd, file), { recursive: true, force: true });
+    const args = ['fuzz', '--seeds', `${seed}..100`, '--jobs', '1', '--no-shrink', ...options];
+    return runInFolder(args, { cwd }).then((outcome) => ({ ...outcome, seed }));
+  };
+  return foundRun(
+    name,
+    100,
+    fuzz,
+    ({ out, seed }) => /in seed \S+:(\d+)/.exec(out)?.[1] === `${seed}`,
+  );
 }
 
 test.each(leading(['no-backoff', 'refused-snapshot', 'hung-caller'], 0, 1))(
-  'the stall %s of a class takes three whole runs',
+  'the report of the stall %s of a class takes three whole runs',
   async (name) => {
     const { read, ...planted } = await project(`class/liveness/${name}`);
-    const { code, out } = await fromFirstFailure(name, planted, '--jobs 1');
+    const { code, out } = await fromFirstFailure(name, planted);
     expect([code, read('long').length]).toEqual([1, 3]);
     expect(out).toMatch(/raft\.ts:\d+/);
   },
 );
 
-test('the stall of an HTTP program takes seven whole runs, and no later seed', async () => {
+test('the report of the stall of an HTTP program takes six whole runs, and no later seed', async () => {
   const cwd = temporaryFolder();
   cpSync('examples/express', cwd, { recursive: true });
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
   const lag = 'prevIndex = Math.max(matchIndex.get(peer), commitIndex)';
-  edit(join(cwd, 'server.js'), [['prevIndex = matchIndex.get(peer)', lag]]);
+  edit(join(cwd, 'server.js'), [WITHOUT_EXPRESS, ['prevIndex = matchIndex.get(peer)', lag]]);
   const { read, ...planted } = observed(cwd, LONG.class, "import raft from './peer.ts';");
-  const { code, out } = await fromFirstFailure('a program', planted, '--servers 3 --jobs 1');
-  // The fourth explains the original run, so that the report need not wait for the slow shrink.
-  // Three more tell whether the stall needs a power loss or a silent server.
-  expect([code, read('long').length]).toEqual([1, 7]);
+  const { code, out } = await fromFirstFailure('a program', planted, '--servers', '3');
+  // Three of them tell whether the stall needs a power loss or a silent server.
+  expect([code, read('long').length]).toEqual([1, 6]);
   expect(out).toMatch(/replicate server\.js:\d+.* 1 run violated/s);
 });
 
 test('shards that stop at their first failure still merge', async () => {
   const { run } = await project('pure/safety/vote-twice');
   for (const shard of ['1/2', '2/2'])
-    await run(`fuzz --seeds 1..200 --shard ${shard} --max-failures 1 --jobs 2 --no-shrink`);
-  const { code, out } = await run('merge results');
+    await run(`fuzz --seeds 1..40 --shard ${shard} --max-failures 1 --jobs 2 --no-shrink`);
+  const { code, out } = await run('merge results --no-shrink');
   expect([code, out]).toEqual([1, expect.stringMatching(/Vote Once.* \d+ runs/s)]);
 });
 

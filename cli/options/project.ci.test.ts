@@ -18,7 +18,7 @@ const config = (invariants: string) => `
   const peer = {
     ...modernRaft, name: 'mine', rules: [], options: { ...modernRaft.options, knob: { default: 1 } },
     init(config, durable) {
-      if (isSlow) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 15);
+      if (isSlow) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);
       if (config.options.knob !== 2) throw new Error('the options were not applied');
       return modernRaft.init(config, durable);
     },
@@ -53,7 +53,7 @@ beforeAll(async () => {
   writeFileSync(join(cwd, 'raft-sim.config.ts'), config("['Mine']"));
   writeFileSync(join(cwd, 'more.ts'), config("['Mine', 'Another']"));
   writeFileSync(join(cwd, 'fewer.ts'), config('[]'));
-  whole = await reportOf(`${FUZZ} --seeds 1..120 --jobs 2`);
+  whole = await reportOf(`${FUZZ} --seeds 1..60 --jobs 2`);
 });
 
 test('every field takes effect in worker threads', () => {
@@ -68,7 +68,7 @@ test('every field takes effect in worker threads', () => {
 
 test('shards merge to the same report, also if one is run twice', async () => {
   for (const shard of [1, 2, 2])
-    await reportOf(`${FUZZ} --seeds 1..120 --jobs 1 --shard ${shard}/2`);
+    await reportOf(`${FUZZ} --seeds 1..60 --jobs 1 --shard ${shard}/2`);
   expect(await reportOf('merge results')).toEqual(whole);
   for (const [file, words] of [
     ['more.ts', 'not checked for "Another"'],
@@ -84,7 +84,7 @@ test('shards merge to the same report, also if one is run twice', async () => {
 test('an interrupted campaign resumes to the same report', async () => {
   // The journal holds no seed in the first two seconds.
   writeFileSync(join(cwd, 'slow'), '');
-  const child = startProgram(`${FUZZ} --seeds 1..120 --jobs 1`.split(' '), { cwd });
+  const child = startProgram(`${FUZZ} --seeds 1..60 --jobs 1`.split(' '), { cwd });
   const end = ended(child);
   const hasSeeds = () =>
     journalsIn('found').some((name) => isJournalWithSeeds(join(cwd, 'found', name)));

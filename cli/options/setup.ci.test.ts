@@ -5,6 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
+import { runInFolder } from '../../test/command-in-folder.ts';
 import { runProgramAlone, type Ended } from '../../test/program.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 
@@ -22,8 +23,10 @@ export const forgetful = { ...createRaftPeer({ mayVoteFor: () => new Voter(Verdi
 export default { ...createRaftPeer(), name: 'careful' };
 `;
 
+const FUZZ = ['fuzz', '--seeds', '1..8', '--jobs', '1', '--no-shrink'];
+
 function run(...args: readonly string[]): Promise<Ended> {
-  return runProgramAlone(args, { cwd: directory });
+  return runInFolder(args, { cwd: directory });
 }
 
 function firstFailure(folder: string): string {
@@ -38,7 +41,7 @@ beforeAll(async () => {
   writeFileSync(join(directory, 'peer.ts'), FORGETFUL);
   // Runs from the sources, as contributors do, so both the workers and the user's code are
   // transpiled.
-  found = await runProgramAlone(['fuzz', '--seeds', '1..40', '--peer', 'peer.ts#forgetful'], {
+  found = await runProgramAlone([...FUZZ, '--peer', 'peer.ts#forgetful'], {
     cwd: directory,
     fromSources: true,
   });
@@ -56,7 +59,7 @@ test('a campaign finds its bug, in worker threads, and names it in every command
 });
 
 test('a correct peer has no failure', async () => {
-  const { out, code } = await run('fuzz', '--seeds', '1..40', '--peer', 'peer.ts');
+  const { out, code } = await run(...FUZZ, '--peer', 'peer.ts');
   expect([code, out]).toEqual([0, expect.stringContaining('PASS')]);
 });
 
@@ -88,7 +91,7 @@ describe('a configuration file', () => {
   const folder = join(directory, 'configured', 'below');
 
   function runBelow(...args: readonly string[]): Promise<Ended> {
-    return runProgramAlone(args, { cwd: folder });
+    return runInFolder(args, { cwd: folder });
   }
 
   beforeAll(() => {

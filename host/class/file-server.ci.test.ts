@@ -21,6 +21,7 @@ import { crashAt, findCrashPoints } from '../../search/crash-points/find.ts';
 import { shrink } from '../../search/shrink/shrink.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { parseScheduleFile, printScheduleFile } from '../../sim/schedule/file/schedule-file.ts';
+import { foundAlarm } from '../../test/first-alarm.ts';
 import { hostWal, MISTAKES } from '../../test/guests/files/mistakes.ts';
 import { savedRun } from '../../test/guests/saved-runs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
@@ -101,7 +102,7 @@ describe('a mistake in a write-ahead log', () => {
       const peer = await hostWal([MISTAKES[name]]);
       // A torn line before a good one looks like damage, so that log refuses to start.
       const outcome = name === 'tornTailKept' ? /^Peer Contract: threw/ : /^Recovery Truth: /;
-      expect(outcomeOf(runSeeds(peer, 1, 200))).toMatch(outcome);
+      expect(foundAlarm(name, 200, peer).what).toMatch(outcome);
     },
   );
 

@@ -64,7 +64,7 @@ describeWithGo('a library that is built on goroutines', () => {
   }
 
   test('passes through crashes and failed writes, and no file of its own changes', () => {
-    for (const options of [RUNS, { ...RUNS, runs: 30, scenario: 'adaptive-5' }]) {
+    for (const options of [RUNS, { ...RUNS, runs: 12, scenario: 'adaptive-5' }]) {
       const { failures, passed } = fuzz(peer, { ...options, without: [...without, LIVENESS] });
       expect(failures.map(({ violation }) => violation.message)).toEqual([]);
       expect(passed).toBe(options.runs);

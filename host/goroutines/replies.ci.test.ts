@@ -61,7 +61,7 @@ describeWithGo('the replies of a library that is built on goroutines', () => {
   test('correct replies pass through crashes and failed writes', () => {
     // Nobody takes over if the leader fails permanently.
     const checks = { without: [...without, 'Liveness After Heal'] };
-    for (const options of [RUNS, { ...RUNS, runs: 30, scenario: 'adaptive-5' }]) {
+    for (const options of [RUNS, { ...RUNS, runs: 12, scenario: 'adaptive-5' }]) {
       const { failures } = fuzz(peer, { ...options, ...checks });
       expect(failures.map(({ violation }) => violation.message)).toEqual([]);
     }

@@ -98,7 +98,10 @@ test('fuzz finds and shrinks the mistake of a class that persists nothing', asyn
   const peer = ['--peer', resolve('lab/examples/figure-2-raft.ts')];
   // A solution without persistence gets crashes only if this check is disabled by name.
   const crashes = ['--without', 'Restart Truth'];
-  const found = await runProgramAlone(['fuzz', ...peer, ...crashes, '--jobs', '1'], { cwd });
+  const found = await runProgramAlone(
+    ['fuzz', ...peer, ...crashes, '--servers', '3', '--jobs', '1'],
+    { cwd },
+  );
   expect(found.out).toMatch(/VIOLATION of [^]*n\d (?:crashes|CRASHES)/);
   const shrunk = join(cwd, 'failures/.shrunk');
   const replayed = await runProgramAlone(

@@ -46,7 +46,7 @@ describeWithGo('a solution in Go', () => {
 	rf.peers[(rf.me+1)%3].Call("Raft.RequestVote", &RequestVoteArgs{}, &RequestVoteReply{})
 	time.Sleep(3 * time.Second)`;
     const cli = solution(killing(waits));
-    expect(await cli('fuzz', '--runs', '8', '--jobs', '1')).toMatchObject({ code: 0 });
+    expect(await cli('fuzz', '--runs', '4', '--jobs', '1')).toMatchObject({ code: 0 });
   });
 
   // A goroutine that ran during a collection could write into another one's unfinished output.

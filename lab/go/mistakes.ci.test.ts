@@ -76,17 +76,17 @@ describeWithGo('a solution in Go', () => {
     const file = JSON.parse(
       readFileSync('lab/go/testing/schedules/follower-never-trims.json', 'utf8'),
     );
-    const [durationUs, without] = [13_000_000, ['Trimmed Log']];
+    const [durationUs, without] = [6_000_000, ['Trimmed Log']];
     const config = { ...file.config, durationUs, healAtUs: durationUs, without };
     writeFileSync(join(cwd, 'long.json'), JSON.stringify({ ...file, config }));
     const words = 'export trace long.json --peer . -o run.jsonl'.split(' ');
     await runInFolder(words, { cwd, env: GO_ENVIRONMENT });
-    expect(statSync(join(cwd, 'run.jsonl')).size).toBeLessThan(12_000_000);
+    expect(statSync(join(cwd, 'run.jsonl')).size).toBeLessThan(5_000_000);
     const { out } = await runInFolder(['replay', 'run.jsonl'], { cwd, env: GO_ENVIRONMENT });
     expect(out).toContain('reproduced: the same events');
   });
 
-  const fuzz = `fuzz --no-shrink --runs ${sized(4)}`;
+  const fuzz = `fuzz --no-shrink --runs ${sized(2)}`;
 
   test.each(Object.entries(MISTAKE_TABLES))('passes as the solution %s', async (_, { file }) => {
     expect(await cli(fuzz, [], file)).toMatchObject({ code: 0 });

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { basename, dirname, join } from 'node:path';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
-import { leading, sized } from '../../test/tier.ts';
+import { IS_RELEASE, sized } from '../../test/tier.ts';
 import { describeWithGo, useEmptyCache } from '../go/testing/go.ts';
 import {
   buildTests,
@@ -483,20 +483,16 @@ describeWithGo("a directory's own tests", () => {
     });
   });
 
-  // Each row compiles Go's library again.
-  test.each(
-    leading(
-      [
-        ['windows', 'amd64'],
-        ['darwin', 'arm64'],
-      ],
-      0,
-      1,
-    ),
-  )('cross-compiles for %s', async (GOOS, GOARCH) => {
-    const { binary } = await withEnv({ GOOS, GOARCH }, () => buildTests(COUNTER));
-    expect(spawnSync('go', ['version', '-m', binary], { encoding: 'utf8' }).stdout).toContain(
-      `GOOS=${GOOS}`,
-    );
+  // Like the set-up under Wine, these belong to a release. Each row compiles Go's library again.
+  (IS_RELEASE ? describe : describe.skip)('for a release', () => {
+    test.each([
+      ['windows', 'amd64'],
+      ['darwin', 'arm64'],
+    ])('cross-compiles for %s', async (GOOS, GOARCH) => {
+      const { binary } = await withEnv({ GOOS, GOARCH }, () => buildTests(COUNTER));
+      expect(spawnSync('go', ['version', '-m', binary], { encoding: 'utf8' }).stdout).toContain(
+        `GOOS=${GOOS}`,
+      );
+    });
   });
 });

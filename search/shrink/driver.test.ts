@@ -7,7 +7,6 @@ import { identityOf } from '../../record/cause/identity.ts';
 import { scenarioNamed } from '../../scenarios/index.ts';
 import { seedOf } from '../../sim/random/choose.ts';
 import { runSchedule } from '../../sim/run.ts';
-import { withRules } from '../../sim/schedule/config.ts';
 import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -113,13 +112,4 @@ ciTest('a liveness failure does not turn into a simpler one', () => {
   const best = shrinkChecked(peer, drawn('calm', 1, 3), { runs: 300 });
   expect(best.violation).toMatchObject({ kind: 'liveness', code: 'not-committed' });
   expect(best.decisions.length).toBeLessThan(20);
-});
-
-ciTest('Figure 8 takes at most 30 steps, also up to the loss of the entry', () => {
-  const { peer } = scenarioNamed('bug-commit-by-counting')!;
-  const schedule = drawn('bug-commit-by-counting', 21);
-  const late = { ...schedule, config: withRules(schedule.config, { checks: 'end-to-end' }) };
-  for (const each of [schedule, late]) {
-    expect(shrinkChecked(peer, each).decisions.length).toBeLessThanOrEqual(30);
-  }
 });

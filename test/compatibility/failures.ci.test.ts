@@ -98,17 +98,21 @@ function replay({ name, peer }) {
   );
 }
 
-withPeers(
-  FAILURES.filter(({ name }) => !EXCEPTED.includes(name)),
-  (rows) => {
-    test.each(rows)('%s violates the same check', async (_, failure) => {
-      expect(await replay(failure)).toEqual({
-        code: 1,
-        text: expect.stringContaining(failure.words),
-      });
+/** A project may hold the same file in several folders, such as those of a campaign and of its history. */
+const withoutCopies = (failures) => [
+  ...new Map(
+    failures.map((each) => [[projectOf(each.name), each.peer, read(each.name)].join(), each]),
+  ).values(),
+];
+
+withPeers(withoutCopies(FAILURES.filter(({ name }) => !EXCEPTED.includes(name))), (rows) => {
+  test.each(rows)('%s violates the same check', async (_, failure) => {
+    expect(await replay(failure)).toEqual({
+      code: 1,
+      text: expect.stringContaining(failure.words),
     });
-  },
-);
+  });
+});
 
 test('at most 2% of the failures are exceptions', () => {
   expect(EXCEPTED.length).toBeLessThanOrEqual(0.02 * FAILURES.length);

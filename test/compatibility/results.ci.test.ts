@@ -3,9 +3,10 @@ import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { packageVersion } from '../../lib/node/package-version.ts';
+import { scaleOf } from '../tier.ts';
 import { edit } from '../journals.ts';
 import { cli, copyProject, FILES, filesIn, filesOf, peerOption, projectOf } from './files.ts';
-import { withPeers } from './with-peers.ts';
+import { needOf, withPeers } from './with-peers.ts';
 
 const NEWEST = '58558b5f';
 const CANARY = 'fuzz --scenario canary --strategy macros --servers 3 --jobs 1 --no-shrink';
@@ -26,6 +27,20 @@ const CAMPAIGNS = [...new Set(filesOf('campaign').map(({ name }) => dirname(name
   const peer = PEERS[name] ?? named?.peer?.file ?? named?.directory;
   return { name, journals, report, peer, kind: journals[0].kind ?? 'fuzz' };
 });
+
+/**
+ * Keeps one campaign of each version of the format, each kind and each verdict, and with a `SCALE` all. It
+ * prefers those that need no build. failures.ci.test.ts replays the failures of every campaign.
+ */
+function sampled(campaigns) {
+  if (scaleOf() > 1) return campaigns;
+  const groups = Map.groupBy(campaigns, (each) =>
+    [each.journals[0].formatVersion, each.kind, sumsOf(each).violations > 0].join(),
+  );
+  return [...groups.values()].map(
+    (group) => group.find((each) => needOf(each) === 'JavaScript') ?? group[0],
+  );
+}
 
 const sum = (all, valueOf) => all.reduce((total, each) => total + valueOf(each), 0);
 
@@ -103,7 +118,7 @@ describe('finished results', () => {
     return isWhole && campaign.kind !== 'crash-points' ? (report?.exitCode ?? 0) : 6;
   }
 
-  withPeers(merged.filter(hasReporters), (rows) => {
+  withPeers(sampled(merged.filter(hasReporters)), (rows) => {
     test.each(rows)('%s merges to its sums and failures', async (_, campaign) => {
       const shrinking = campaign.kind === 'fuzz' ? ['--no-shrink'] : [];
       const ended = await open(campaign, 'merge', '--reporter', 'json', ...shrinking);
@@ -123,55 +138,46 @@ describe('finished results', () => {
     });
   });
 
-  withPeers(
-    merged.filter((each) => !hasReporters(each)),
-    (rows) => {
-      test.each(rows)('%s merges to its sums', async (_, campaign) => {
-        const { runs, violations } = sumsOf(campaign);
-        const words = {
-          coverage: `${runs} runs`,
-          bugs: 'found 1 of 1 bug',
-          'crash-points': `Runs ${runs} with`,
-        }[campaign.kind];
-        const { code, text, before, after } = await open(campaign, 'merge');
-        expect([code, text]).toEqual([exitCodeOf(campaign), expect.stringContaining(words)]);
-        expect(after).toMatchObject(before);
-        if (violations > 0) expect(text).toContain(`VIOLATED: ${violations} runs`);
-        for (const { head } of filesIn(campaign.name, 'schedule'))
-          expect(text).toContain(`VIOLATION of ${head.expect.property} (`);
-      });
-    },
-  );
+  withPeers(sampled(merged.filter((each) => !hasReporters(each))), (rows) => {
+    test.each(rows)('%s merges to its sums', async (_, campaign) => {
+      const { runs, violations } = sumsOf(campaign);
+      const words = {
+        coverage: `${runs} runs`,
+        bugs: 'found 1 of 1 bug',
+        'crash-points': `Runs ${runs} with`,
+      }[campaign.kind];
+      const { code, text, before, after } = await open(campaign, 'merge');
+      expect([code, text]).toEqual([exitCodeOf(campaign), expect.stringContaining(words)]);
+      expect(after).toMatchObject(before);
+      if (violations > 0) expect(text).toContain(`VIOLATED: ${violations} runs`);
+      for (const { head } of filesIn(campaign.name, 'schedule'))
+        expect(text).toContain(`VIOLATION of ${head.expect.property} (`);
+    });
+  });
 
-  withPeers(
-    finished.filter(({ name }) => name in PRINTED),
-    (rows) => {
-      test.each(rows)('%s is printed', async (_, campaign) => {
-        expect(await open(campaign, 'merge')).toMatchObject({
-          code: sumsOf(campaign).violations > 0 ? 1 : 6,
-          text: expect.stringContaining('Stored results of'),
-        });
+  withPeers(sampled(finished.filter(({ name }) => name in PRINTED)), (rows) => {
+    test.each(rows)('%s is printed', async (_, campaign) => {
+      expect(await open(campaign, 'merge')).toMatchObject({
+        code: sumsOf(campaign).violations > 0 ? 1 : 6,
+        text: expect.stringContaining('Stored results of'),
       });
-    },
-  );
+    });
+  });
 });
 
-withPeers(
-  CAMPAIGNS.filter(({ journals }) => !journals[0].ended),
-  (rows) => {
-    test.each(rows)('%s is printed by --resume, and stays as it is', async (_, campaign) => {
-      const command = campaign.kind === 'fuzz' ? 'fuzz' : 'lab --own-tests';
-      const { code, text, before, after } = await open(campaign, `${command} --resume --failures`);
-      const { violations, failures } = sumsOf(campaign);
-      expect([code, text]).toEqual([
-        violations > 0 ? 1 : 6,
-        expect.stringContaining('Stored results'),
-      ]);
-      for (const failure of failures) expect(text).toContain(failure);
-      expect(after).toEqual(before);
-    });
-  },
-);
+withPeers(sampled(CAMPAIGNS.filter(({ journals }) => !journals[0].ended)), (rows) => {
+  test.each(rows)('%s is printed by --resume, and stays as it is', async (_, campaign) => {
+    const command = campaign.kind === 'fuzz' ? 'fuzz' : 'lab --own-tests';
+    const { code, text, before, after } = await open(campaign, `${command} --resume --failures`);
+    const { violations, failures } = sumsOf(campaign);
+    expect([code, text]).toEqual([
+      violations > 0 ? 1 : 6,
+      expect.stringContaining('Stored results'),
+    ]);
+    for (const failure of failures) expect(text).toContain(failure);
+    expect(after).toEqual(before);
+  });
+});
 
 withPeers(
   [

@@ -16,7 +16,8 @@ const GROUPS = {
   'hashicorp/raft': describeWithHashicorp,
 };
 
-function needOf({ name, peer = '' }: Case): keyof typeof GROUPS {
+/** What the peer of a stored file needs. */
+export function needOf({ name, peer = '' }: Case): keyof typeof GROUPS {
   if (/\/projects\/(?:lab|go-tests)\//.test(name)) return 'Go';
   if (!/\/projects\/(?:go|etcd)\//.test(name)) return 'JavaScript';
   return /hashicorp|store/.test(peer) ? 'hashicorp/raft' : 'etcd/raft';

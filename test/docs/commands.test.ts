@@ -23,6 +23,9 @@ const RUN_ELSEWHERE: readonly (readonly [command: RegExp, file: string])[] = [
 /** Campaigns that would take many seconds get one. */
 const TIME_LIMITED = /^fuzz(?:$| --resume$|.* --since | --time \w+$)/;
 
+/** Unless a page shows its output, a campaign gets at most this many seeds. */
+const MAX_SEEDS = 8;
+
 /** Commands that are meant to fail, with their exit codes. */
 const FAILING: readonly (readonly [command: RegExp, code: number])[] = [
   [/^fuzz --scenario (canary|bug-)/, 1],
@@ -35,8 +38,12 @@ const commandsOn = (page: string) =>
   commandsIn(page === 'README.md' ? read(page).split('\n## Install\n')[0]! : read(page));
 const runElsewhere = (command: string) => RUN_ELSEWHERE.find(([each]) => each.test(command))?.[1];
 
-function argumentsOf(command: string): string[] {
-  const line = command.replace(PREFIX, '');
+function argumentsOf(command: string, isShown: boolean): string[] {
+  const line = command
+    .replace(PREFIX, '')
+    .replace(/(?<=^(?:fuzz|lab|coverage) .*--seeds 1\.\.)\d+/, (last) =>
+      isShown ? last : String(Math.min(Number(last), MAX_SEEDS)),
+    );
   const words = line.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ''));
   const args = words.map((word) => (/^(lab|docs|examples)\//.test(word) ? resolve(word) : word));
   return TIME_LIMITED.test(line) ? [...args, '--time', '1s'] : args;
@@ -46,13 +53,15 @@ function argumentsOf(command: string): string[] {
 async function follow(page: string): Promise<(Ended | null)[]> {
   const cwd = temporaryFolder();
   const outcomes: (Ended | null)[] = [];
-  for (const { command } of commandsOn(page)) {
+  for (const { command, shown } of commandsOn(page)) {
     if (command.endsWith(' --resume')) {
       const [args, files] = [['fuzz', '--time', '10m'], join(cwd, 'failures')];
       await runKilled({ args, cwd, kill: AT_MILESTONE, files, milestone: isJournalWithSeeds });
     }
     const isRunHere = runElsewhere(command) === undefined;
-    const ended = isRunHere ? await runInFolder(argumentsOf(command), { cwd }) : null;
+    const ended = isRunHere
+      ? await runInFolder(argumentsOf(command, shown !== null), { cwd })
+      : null;
     // The manual's commands run in the clone, and print the paths of its sources relative to it.
     outcomes.push(ended && { ...ended, out: ended.out.replaceAll(`${relative(cwd, '.')}/`, '') });
   }

@@ -101,7 +101,7 @@ async function expectRow({ name, recordedWith = name }): Promise<void> {
 test.each(ROWS)('$name', (row) => expectRow(row));
 
 const RUNNERS = {
-  node: ['--import', 'tsx', '--test', '--test-reporter=tap'],
+  node: ['--import', 'tsx', '--test', '--test-isolation=none', '--test-reporter=tap'],
   jest: ['../node_modules/jest/bin/jest.js', '--runInBand', '--no-cache', '--preset=raft-sim'],
   vitest: [
     '../node_modules/vitest/vitest.mjs',

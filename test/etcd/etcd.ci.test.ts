@@ -221,7 +221,7 @@ function fuzzKnown(library: string, first: number, last: number): ReturnType<typ
     `import { etcdPeer } from 'raft-sim/host';\nexport default etcdPeer(${options});`,
   );
   const args = ['fuzz', '--peer', file, '--seeds', `${first}..${last}`, '--known', BUGS];
-  return runInFolder([...args, '--no-shrink'], { cwd: directory });
+  return runInFolder([...args, '--jobs', '1', '--no-shrink'], { cwd: directory });
 }
 
 etcdTest('a campaign raises no other alarm, and names the known bugs that it meets', async () => {

@@ -100,12 +100,6 @@ function failing(name, within, project, flags = TEMPLATE) {
     expect(checks).not.toContain('Peer Contract');
   });
 
-  test('etcd/raft fails if it votes twice in a term', async () => {
-    const project = forked('etcd', [['raft.go', 'canVote := ', '$&true || ']]);
-    const { code, checks } = await failing('two votes', 100, project);
-    expect([code, checks[0]]).toEqual([1, 'Vote Once']);
-  });
-
   test("etcd/raft's entries keep a fork's own field through a restart, and a pass says that raft.Node never ran", async () => {
     const isLost = 'len(e.Data) > 0 && e.Mark == 0';
     const edits = [

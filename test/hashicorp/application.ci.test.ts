@@ -278,7 +278,7 @@ else {
     test.each(['no restore', 'merge', 'shared'])(
       'the mistake "%s" has no note on short reads',
       (bug) => {
-        expect(hasNote(fuzz(bug, 400).failure.violation)).toBe(false);
+        expect(hasNote(foundFailure(bug, 400, peerWith(bug)).violation)).toBe(false);
       },
     );
 

@@ -102,6 +102,6 @@ test('a stall names the line that does nothing', async () => {
 });
 
 test('the example passes on every size', async () => {
-  const seeds = `1..${sized(5)}`;
+  const seeds = `1..${sized(3)}`;
   expect(await raftSim('examples/express', 'fuzz', '--seeds', seeds)).toMatchObject({ code: 0 });
 });

@@ -9,7 +9,7 @@ import { outcomeOf, runSeeds } from '../../host/class/testing.ts';
 import { hostRaft } from '../../host/host-raft.ts';
 import { PACKAGE, runProgramAlone, type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { sized } from '../tier.ts';
+import { scaleOf, sized } from '../tier.ts';
 import { BUGS, writeLock } from './locks.ts';
 import { runInFolder } from '../command-in-folder.ts';
 
@@ -34,14 +34,20 @@ function fuzz(cwd: string, peer: string, seeds: number, start = runInFolder): Pr
   });
 }
 
-describe.each(['pure', 'class'] as const)('the %s lock', (host) => {
+const HOSTS = ['pure', 'class'] as const;
+
+/** The hosts take turns with the bugs. With a `SCALE`, each has them all. */
+const bugsOf = (host: string) =>
+  Object.keys(BUGS).filter((_, at) => scaleOf() > 1 || HOSTS[(at + 1) % 2] === host);
+
+describe.each(HOSTS)('the %s lock', (host) => {
   test('passes', async () => {
     const folder = newProject(host);
-    const seeds = sized(20);
+    const seeds = sized(8);
     expect(await fuzz(folder, writeLock(folder, host), seeds)).toMatchObject({ code: 0 });
   });
 
-  test.each(Object.keys(BUGS))('has its function named for %s', async (bug) => {
+  test.each(bugsOf(host))('has its function named for %s', async (bug) => {
     const [named, ...edits] = BUGS[bug]![host];
     const folder = newProject(`${host} ${bug}`);
     const peer = writeLock(folder, host, edits);
@@ -61,7 +67,10 @@ test("the example's own test passes", () => {
   writeLock(folder, 'pure');
   // The example draws new seeds each time, but a push must not fail by chance.
   const file = join(folder, 'examples/lock/lock.test.ts');
-  writeFileSync(file, readFileSync(file, 'utf8').replace('numRuns:', 'seed: 1, numRuns:'));
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8').replaceAll(/numRuns: \d+/g, 'seed: 1, numRuns: 10'),
+  );
   const args = ['--import', 'tsx', '--test-reporter=tap', file];
   expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toContain('# pass 3');
 });

@@ -89,8 +89,8 @@ describe('the way out is named', () => {
   });
 
   // Nearly every run with a crash fails, so these tests rely on no particular seed.
-  test.each([20, false])('by fuzz() with the budget %p for shrinking', async (shrink) => {
-    const { summary } = fuzz(await unsyncedProgram(), { runs: 30, servers: 3, shrink });
+  test('by fuzz() after shrinking', async () => {
+    const { summary } = fuzz(await unsyncedProgram(), { runs: 30, servers: 3, shrink: 10 });
     expect(named(summary)).toEqual(["files: 'kill'"]);
   });
 

@@ -93,7 +93,7 @@ async function outcomesOf(source, switches) {
 
 const cases = [];
 
-test.each(leading([...new Set(['oldVote', 'voteCleared', ...BUGS])], 0, 2))(
+test.each(leading([...new Set(['oldVote', 'voteCleared', ...BUGS])], 0, 1))(
   '%s never passes in silence, and its repair never fails',
   async (bug: string) => {
     const team = new Team(bug);

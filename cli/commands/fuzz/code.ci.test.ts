@@ -1,5 +1,5 @@
 /** What campaigns of the built program say about the user's code. */
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import type { CampaignReport, CodeCoverage } from '../../../project/config/reporter.ts';
@@ -105,13 +105,16 @@ describe('a pure peer', () => {
     );
     writeFileSync(
       join(cwd, 'sized.ts'),
-      `import { raft } from './peer.ts';
+      `import { existsSync } from 'node:fs';
+import { raft } from './peer.ts';
+const [delayMs, { wait }] = [existsSync('slow') ? 20 : 0, Atomics];
 function table() {
   return Array.from({ length: 9 }, (_, at) => at);
 }
 const SIZES = table();
 const counted = (config) => {
 ${sizes.join('\n')}
+wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs);
 };
 export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all)) };`,
     );
@@ -140,7 +143,9 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
 
   test('has the same coverage after a resume', async () => {
     const cwd = project();
-    const command = FUZZ.replace('9..16', '1..600 --jobs 1');
+    const command = FUZZ.replace('9..16', '1..60 --jobs 1');
+    // The journal holds no seed in the first two seconds.
+    writeFileSync(join(cwd, 'slow'), '');
     const files = join(cwd, 'failures');
     const args = command.split(' ');
     // A killed process cannot remove its temporary files.
@@ -155,6 +160,7 @@ export default { ...raft, init: (...all) => (counted(all[0]), raft.init(...all))
     });
     process.env['TMPDIR'] = TMPDIR;
     expect((await ended).signal).toBe('SIGKILL');
+    rmSync(join(cwd, 'slow'));
     expect(await codeOf(cwd, 'fuzz --resume --peer sized.ts')).toEqual(await codeOf(cwd, command));
   });
 });

@@ -77,7 +77,7 @@ test('merge reports it too', async () => {
 });
 
 test('the seeds run if it is known', async () => {
-  const { out } = await run(`${FUZZ} --known ${file} --no-shrink --reporter json`);
+  const { out } = await run(`${FUZZ} --seeds 1..1 --known ${file} --no-shrink --reporter json`);
   expect(JSON.parse(out).seeds.first).toBe('1');
 });
 

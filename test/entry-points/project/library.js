@@ -23,9 +23,12 @@ const callsOf = (peer, seed, file, [schedule] = schedulesFrom(file)) => ({
   'testConformance()': () => (conformanceTests(peer).some(fails) ? 'fails' : 'pass'),
 });
 
+/** These cases are cheap, and most of the peers fail one of them. */
+const FIRST = /^a candidate follows the leader|^a leader that was cut off answers no read/;
+
 function conformanceTests(peer) {
   const bodies = [];
-  const register = (_title, body) => bodies.push(body);
+  const register = (title, body) => (FIRST.test(title) ? bodies.unshift(body) : bodies.push(body));
   testConformance(Object.assign(register, { skip() {} }), peer);
   return bodies;
 }

@@ -15,6 +15,7 @@ import { describeWithGo, GO_ENVIRONMENT } from '../../../../lab/go/testing/go.ts
 import { decodeRun } from '../../../../explorer/decode.ts';
 import type { CampaignReport } from '../../../../project/config/reporter.ts';
 import { ended, startProgram, type Ended, type Program } from '../../../../test/program.ts';
+import { runInFolder } from '../../../../test/command-in-folder.ts';
 import { temporaryFolder } from '../../../../test/temporary-folder.ts';
 
 const cwd = temporaryFolder();
@@ -36,14 +37,15 @@ func TestEndless(t *testing.T) {
 }
 `;
 
+// A campaign that is killed cannot remove the scratch directory of its run.
+const OPTIONS = { cwd, env: { ...GO_ENVIRONMENT, XDG_CACHE_HOME: cache, TMPDIR: cache } };
+
 function start(line: string): Program {
-  // A campaign that is killed cannot remove the scratch directory of its run.
-  const env = { ...GO_ENVIRONMENT, XDG_CACHE_HOME: cache, TMPDIR: cache };
-  return startProgram(line.split(' '), { cwd, env });
+  return startProgram(line.split(' '), OPTIONS);
 }
 
 function run(line: string): Promise<Ended> {
-  return ended(start(line));
+  return runInFolder(line.split(' '), OPTIONS);
 }
 
 async function report(line: string): Promise<CampaignReport> {
