@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
-import { newUser, tarball, type User } from './installed.ts';
+import { newUser, plainInstallation, tarball, type User } from './installed.ts';
 import { runInFolder } from '../command-in-folder.ts';
 
 /** It votes twice in a term. */
@@ -114,7 +114,7 @@ beforeAll(() => {
 
 test('the package packs to at most 4 MB, and takes at most 52 MB with its dependencies', () => {
   expect(statSync(tarball()).size).toBeLessThanOrEqual(4_000_000);
-  const kibibytes = Number.parseInt(user.succeed('du -sk node_modules'), 10);
+  const kibibytes = Number.parseInt(user.succeed('du -sk node_modules', plainInstallation()), 10);
   expect(kibibytes * 1024).toBeLessThanOrEqual(52_000_000);
 });
 

@@ -15,8 +15,6 @@ const OF_WINDOWS = /^(?:SystemRoot|ComSpec|PATHEXT|TE?MP|USERPROFILE|(?:LOCAL)?A
 /** Except for a release, npm does not ask the registry about a package that it has in its cache. */
 const OF_NPM = IS_RELEASE ? {} : { npm_config_prefer_offline: 'true' };
 
-const COPY_WITH_LINKS = { recursive: true, verbatimSymlinks: true };
-
 /** A folder in which the package is installed. */
 export class User {
   readonly folder: string;
@@ -47,13 +45,20 @@ export class User {
 
 /** Installs the package, and `others` from the registry, into a new folder. */
 export function newUser(...others: readonly string[]): User {
-  const user = new User(temporaryFolder());
+  const folder = temporaryFolder();
+  if (others.length > 0) install(folder, others);
+  else cpSync(plainInstallation(), folder, { recursive: true, verbatimSymlinks: true });
+  return new User(folder);
+}
+
+/** The folder in which npm has installed only the package. All tests share it, so none may change it. */
+export function plainInstallation(): string {
+  return sharedFolder('installed', (folder) => install(folder, []));
+}
+
+function install(folder: string, others: readonly string[]): void {
   const packages = [tarball(), ...others].join(' ');
-  const install = (folder: string): string =>
-    user.succeed(`npm install --prefer-offline --no-audit --no-fund ${packages}`, folder);
-  if (others.length > 0) install(user.folder);
-  else cpSync(sharedFolder('installed', install), user.folder, COPY_WITH_LINKS);
-  return user;
+  new User(folder).succeed(`npm install --prefer-offline --no-audit --no-fund ${packages}`);
 }
 
 /** The path of the packed package. */

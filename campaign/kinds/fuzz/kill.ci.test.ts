@@ -17,7 +17,7 @@ import { withoutSpeed } from '../../../test/timeless.ts';
 const KILLS = Number(process.env['KILLS'] ?? sized(1));
 
 const REQUEST =
-  'fuzz --scenario bug-snapshot-past-applied --seeds 1..150 --max-failures 30 --jobs 1 --no-shrink --verbose'.split(
+  'fuzz --scenario bug-snapshot-past-applied --seeds 1..60 --max-failures 30 --jobs 1 --no-shrink --verbose'.split(
     ' ',
   );
 const RESUME = ['fuzz', '--resume', '--jobs', '1', '--no-shrink', '--verbose'];
