@@ -14,6 +14,7 @@ import type { Scenario } from '../../scenarios/recipes/scenario.ts';
 import type { Simulation } from '../../sim/engine/simulation.ts';
 import type { RunOutcome } from '../../sim/run.ts';
 import type { RuleChoice } from '../../sim/schedule/config.ts';
+import { Memory } from './memory.ts';
 
 /** A property that waits for timers or I/O counts as a campaign once it has made fast-check's default number of runs. */
 const ASYNCHRONOUS_RUNS = 100;
@@ -80,11 +81,11 @@ export class Account {
 }
 
 /** `chain` creates an arbitrary for each run, so accounts belong to the peer or configuration that the test gave. */
-const accounts = new WeakMap<object, Map<string, Account>>();
+const accounts = new Memory<Map<string, Account>>();
 
 /** Returns the account of `given`. `selection` identifies the scenario, the servers and the checks. */
 export function accountOf(given: object, selection: string, property: Property): Account {
-  const known = accounts.getOrInsert(given, new Map());
+  const known = accounts.of(given, new Map());
   const key = JSON.stringify([selection, property.untested]);
   return known.getOrInsertComputed(key, () => new Account(property));
 }

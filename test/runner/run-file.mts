@@ -45,6 +45,7 @@ const runShared: TestRunner = async (globalConfig, config, environment, _, path,
   const { jest, useGlobals } = await import('./jest-globals.ts');
   await import('./setup.ts');
   (await import('../loaded-code.ts')).forgetLoadedCode();
+  (await import('../../api/property/memory.ts')).forgetProperties();
 
   // These are the members of Jest's runtime that jest-circus calls.
   const runtime = {
