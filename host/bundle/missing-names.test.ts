@@ -120,6 +120,9 @@ test.each([
 
 test('`localStorage` is undefined, as in Node', async () => {
   expect(await loading('exports.value = () => localStorage?.length ?? 7;')).toBe(7);
+  const trying =
+    'exports.value = () => { try { return localStorage.length; } catch { return 7; } };';
+  expect(await loading(trying)).toBe(7);
 });
 
 test('a package may catch its call of a computed name', async () => {
