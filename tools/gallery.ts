@@ -17,7 +17,7 @@ import { strategyNamed } from '../search/strategies/index.ts';
 import { runSchedule } from '../sim/run.ts';
 
 const GALLERY = fileURLToPath(new URL('../examples/rafts', import.meta.url));
-const RUNS = 20 * Number(process.env['SCALE'] ?? 1);
+const RUNS = 100;
 const RECORDS = process.argv.includes('--record');
 /** These implement only leader election, so no command can commit. */
 const ELECTION_ONLY = ['tinyraft'];
