@@ -55,7 +55,7 @@ const EXAMPLE = resolve('examples/raft-rs');
       const shows = ({ failures }) => failures[0]?.property === property;
       const { exitCode } = await foundRun(
         property,
-        300,
+        1_000,
         (seed) => fuzz('plain', `${seed}..${seed}`),
         shows,
       );

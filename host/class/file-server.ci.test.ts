@@ -102,7 +102,7 @@ describe('a mistake in a write-ahead log', () => {
       const peer = await hostWal([MISTAKES[name]]);
       // A torn line before a good one looks like damage, so that log refuses to start.
       const outcome = name === 'tornTailKept' ? /^Peer Contract: threw/ : /^Recovery Truth: /;
-      expect(foundAlarm(name, 200, peer).what).toMatch(outcome);
+      expect(foundAlarm(name, 2_000, peer).what).toMatch(outcome);
     },
   );
 

@@ -19,7 +19,7 @@ import { BUGS } from '../../test/recovery/peers.ts';
 import { replyOfAnyTerm } from '../bugs/progress.ts';
 import { foundRun } from '../../test/found-seed.ts';
 
-const MAX_SEED = 20_000;
+const MAX_SEED = 100_000;
 
 /** Returns a run that ends in one of `codes`. */
 function failureOf(name, peer, codes) {

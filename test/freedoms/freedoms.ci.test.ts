@@ -17,7 +17,7 @@ import {
 } from './mistakes.ts';
 import { foundRun, foundSchedule } from '../found-seed.ts';
 
-const search = (peer, name) => foundAlarm(name, 300, peer);
+const search = (peer, name) => foundAlarm(name, 3_000, peer);
 const checkOf = (alarm) => alarm?.what.split(':')[0];
 
 test('each row of the table has a mistake here, or is not modelled', () => {
@@ -72,7 +72,7 @@ test.each(Object.entries(OVERTAKEN))('%s: the class fails', async (name, [edits,
 
 test('a class whose writes wait for a timer reaches the bug in its rare snapshot', async () => {
   const peer = await flushingClass(2, ['this.log = agrees ?', 'this.log = false ?']);
-  expect(checkOf(foundAlarm('a rare snapshot', 400, peer))).toBe('Effect Consistency');
+  expect(checkOf(foundAlarm('a rare snapshot', 2_000, peer))).toBe('Effect Consistency');
 });
 
 test('a deposed leader may commit on a late reply, and compact in the same step', async () => {

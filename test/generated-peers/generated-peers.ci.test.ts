@@ -79,7 +79,7 @@ test("a group of writes may replace a vote by the term's winner before that vote
     const { schedule } = run({ ...peer, init, step }, { seed });
     return hasReplaced && schedule.config.freedoms.includes('grouped-writes');
   };
-  expect(firstAlarm(peer, 1, foundSeed('a replaced vote', 5_000, replacesPendingVote))).toBeNull();
+  expect(firstAlarm(peer, 1, foundSeed('a replaced vote', 10_000, replacesPendingVote))).toBeNull();
 });
 
 test('a peer without claims may start in the term of its last entry', () => {
@@ -96,7 +96,7 @@ test('a peer without claims may start in the term of its last entry', () => {
     return isBehind;
   };
   expect(
-    firstAlarm(peer, 1, foundSeed('a log ahead of its term', 5_000, startsBehindLog)),
+    firstAlarm(peer, 1, foundSeed('a log ahead of its term', 10_000, startsBehindLog)),
   ).toBeNull();
 });
 

@@ -378,7 +378,7 @@ else {
       };
       const run = foundRun(
         'a deviation for the identity',
-        30,
+        100,
         record,
         (each) => deviations(each, true).length > 0,
       );

@@ -71,7 +71,7 @@ test('in a subfolder of a project, it passes, and then points at a bug in the st
   const store = join(clone.folder, 'packages/raft/store.ts');
   const call = 'await this.raft.propose({ key, value })';
   writeFileSync(store, readFileSync(store, 'utf8').replace(call, `${call}.catch(() => false)`));
-  const { failure } = await foundBy('a write of unknown outcome', 40, async (first, last) => {
+  const { failure } = await foundBy('a write of unknown outcome', 200, async (first, last) => {
     const failed = await failureOfWorkflow(
       clone,
       /simulate:store/,

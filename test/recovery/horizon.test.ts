@@ -121,7 +121,7 @@ describe('an excuse', () => {
     writeFileSync(join(cwd, 'peer.ts'), "export { modernRaft as default } from 'raft-sim';");
     const fuzz = (seed) =>
       runInFolder(`fuzz --peer peer.ts --seeds ${seed} --jobs 1`.split(' '), { cwd });
-    const { code, out } = await foundRun('an excuse', 300, fuzz, (ended) =>
+    const { code, out } = await foundRun('an excuse', 2_000, fuzz, (ended) =>
       /excused\s+an\s+unanswered/.test(ended.out),
     );
     expect([code, out]).toEqual([

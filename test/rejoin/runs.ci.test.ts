@@ -34,7 +34,7 @@ const SITUATIONS = {
 /** Expects a pass of a seed that meets the situation, and of a sample of others. */
 function expectSurvival(name, peer, situation = 'an emptied follower', options = {}) {
   const runOf = (seed) => run(peer, { scenario, seed, ...options });
-  const meeting = foundRun(`${situation}: ${name}`, 200, runOf, ({ schedule }) => {
+  const meeting = foundRun(`${situation}: ${name}`, 500, runOf, ({ schedule }) => {
     const simulation = simulate({ peer, ...schedule });
     simulation.run();
     return SITUATIONS[situation](simulation, schedule);

@@ -29,7 +29,7 @@ function seedOfOldReply() {
   const [before, after] = [make('oldReplyFits'), make('oldReplyFits noop')];
   const shows = (seed) =>
     firstAlarm(before, 1, seed) !== null && firstAlarm(after, 1, seed) === null;
-  return foundSeed('a failure that only its shrunk run shows', 5_000, shows);
+  return foundSeed('a failure that only its shrunk run shows', 20_000, shows);
 }
 
 /** The commands run in this process, so a journal needs another owner that has ended. */

@@ -182,7 +182,7 @@ test('a late commit that an unrelated timer excuses is named, and the remedy fin
       (await fuzz(seed, '--with', 'Commit Progress')).code === 1
     );
   };
-  const flags = `--seeds ${await foundSeed('an excused late commit', 200, needsRemedy)} --servers 3`;
+  const flags = `--seeds ${await foundSeed('an excused late commit', 1_000, needsRemedy)} --servers 3`;
   expect(await passOf(cwd, flags)).toMatch(/Not tested .*Commit Keeps Up.*\n.*'Commit Progress'/);
   writeFileSync(join(cwd, 'raft.ts'), correct);
   expect(await passOf(cwd, flags)).not.toContain('Commit Keeps Up');

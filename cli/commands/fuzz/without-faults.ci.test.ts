@@ -83,7 +83,7 @@ test('the seeds run if it is known', async () => {
 
 test('a search for several failures reports it after its seeds, and records a baseline', async () => {
   const passes = async (low) => (await run(`replay adaptive-5:${low} --servers 2`)).code === 0;
-  const seed = await foundSeed('no heal phase', 200, passes);
+  const seed = await foundSeed('no heal phase', 1_000, passes);
   const search = `fuzz --jobs 1 --servers 2 --seeds ${seed}..${seed}`;
   expect((await run(`${search} --max-failures 9 --reporter json=baseline.json`)).code).toBe(1);
   expect(JSON.parse(read('baseline.json'))).toMatchObject({

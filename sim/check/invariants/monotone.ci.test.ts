@@ -21,7 +21,7 @@ function falls(low) {
   return hasFallen;
 }
 
-const seed = foundSeed('an `applied` input reports less than an installed snapshot', 2_000, falls);
+const seed = foundSeed('an `applied` input reports less than an installed snapshot', 5_000, falls);
 const alarmOf = (peer) => firstAlarm(peer, 1, seed)?.what;
 
 test('its index may then fall to the one that its service reports', () => {
