@@ -1,7 +1,7 @@
 /** Groups the tests of stored files, so that those which need Go or a library are skipped without it. */
-import { describe, test } from '@jest/globals';
+import { describe } from '@jest/globals';
 import { describeWithGo } from '../../lab/go/testing/go.ts';
-import { describeWithHashicorp, etcdTest } from '../go-libraries/tools.ts';
+import { describeWithHashicorp, LACKS_ETCD } from '../go-libraries/tools.ts';
 
 interface Case {
   /** The path of a file or folder in stored/. */
@@ -12,7 +12,7 @@ interface Case {
 const GROUPS = {
   JavaScript: describe,
   Go: describeWithGo,
-  'etcd/raft': etcdTest === test.skip ? describe.skip : describe,
+  'etcd/raft': LACKS_ETCD ? describe.skip : describe,
   'hashicorp/raft': describeWithHashicorp,
 };
 

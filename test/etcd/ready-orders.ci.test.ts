@@ -1,6 +1,6 @@
 /** The glue of examples/etcd-node, with the steps of a Ready in other orders; see testing/orders.go. */
 import { beforeAll, expect, test } from '@jest/globals';
-import { etcdTest, IS_DEBIAN } from '../go-libraries/tools.ts';
+import { etcdTest, IS_DEBIAN, LACKS_ETCD } from '../go-libraries/tools.ts';
 import { Cluster } from '../../api/cluster/index.ts';
 import { editedLoop } from './edited-loop.ts';
 import { firstFailure, foundFailure } from '../hashicorp/first-failure.ts';
@@ -60,7 +60,7 @@ function peerWith(order, isUnrepaired = false) {
 if (IS_DEBIAN) test.todo('the orders of a Ready loop on etcd/raft 3.4');
 else {
   beforeAll(async () => {
-    if (etcdTest !== test.skip)
+    if (!LACKS_ETCD)
       built = await editedLoop(EDITS, ADDED, { 'orders.go': 'test/etcd/testing/orders.go' });
   });
 

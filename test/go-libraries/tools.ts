@@ -69,9 +69,9 @@ function isMissing(library: string, variable: string): boolean {
   return true;
 }
 
-const lacksEtcd = isMissing(ETCD, 'ETCD_TESTS');
+export const LACKS_ETCD: boolean = isMissing(ETCD, 'ETCD_TESTS');
 
-export const etcdTest: typeof test.skip = lacksEtcd ? test.skip : ciTest;
+export const etcdTest: typeof test.skip = LACKS_ETCD ? test.skip : ciTest;
 export const describeWithHashicorp: typeof describe.skip = isMissing(HASHICORP, 'HASHICORP_TESTS')
   ? describe.skip
   : describeCi;
