@@ -28,18 +28,20 @@ function jestOn(files, testTimeout = 120_000) {
   return { status, stderr };
 }
 
-test('files share their modules, but not their tests, and one that changes shared state fails', () => {
+test('files share their modules, but not their tests, and one that exits or changes shared state fails', () => {
   const counting = `import { seen } from '${writeFiles(temporaryFolder(), { 'seen.mjs': 'export const seen = [];' })}/seen.mjs';
     test('counts', () => void process.stderr.write('loads: ' + seen.push(0) + '\\n'));`;
   const { status, stderr } = jestOn({
     first: counting,
     second: counting,
     failing: "test('fails', () => expect(1).toBe(2));",
+    exiting: "test('exits', () => process.exit(0));",
     leaking: "test('leaks', () => void (process.env.LEAK = '1'));",
   });
   expect([status, stderr.match(/loads: \d/g)]).toEqual([1, ['loads: 1', 'loads: 2']]);
   expect(stderr).toContain('leaking.test.ts changed the environment');
-  expect(stderr).toMatch(/Tests: +1 failed, 2 passed, 3 total/);
+  expect(stderr).toContain('The test has called process.exit(0).');
+  expect(stderr).toMatch(/Tests: +2 failed, 2 passed, 4 total/);
 });
 
 test('a test that waits or loops for ever is stopped and named', () => {

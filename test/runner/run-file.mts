@@ -59,6 +59,11 @@ const runShared: TestRunner = async (globalConfig, config, environment, _, path,
     leaveTestCode() {},
   };
   const before = await sharedState();
+  // A real exit could end a run without workers with code 0, even after a failure.
+  const { exit } = process as { exit: unknown };
+  process.exit = (code) => {
+    throw new Error(`The test has called process.exit(${code}).`);
+  };
   const result = await circus(
     globalConfig,
     { ...config, setupFilesAfterEnv: [] },
@@ -66,7 +71,10 @@ const runShared: TestRunner = async (globalConfig, config, environment, _, path,
     runtime,
     path,
     report,
-  ).finally(() => jest.restoreAllMocks());
+  ).finally(() => {
+    jest.restoreAllMocks();
+    Object.assign(process, { exit });
+  });
   const after = await sharedState();
   const changed = Object.keys(after).filter((name) => after[name] !== before[name]);
   if (changed.length === 0 || result.numFailingTests > 0) return result;
