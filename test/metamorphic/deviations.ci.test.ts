@@ -18,6 +18,8 @@ import { VARIANTS } from '../../tools/mutants/second/variants.ts';
 import { second } from '../recovery/peers.ts';
 import { anyPeer, peerOf } from '../generated-peers/choices.ts';
 import { run } from '../../index.ts';
+import { foundRun } from '../found-seed.ts';
+import { NEEDING_FREEDOMS } from '../freedoms/mistakes.ts';
 
 const PEERS: readonly (readonly [string, Peer])[] = [
   ...WRAPPERS.map(({ name, wrap }) => [name, wrap(modernRaft)] as const),
@@ -72,4 +74,28 @@ test.each([
       [],
     ]);
   }
+});
+
+// The analysis for identities lacks the exemptions of legal designs, so it is the unrepaired twin.
+test.each([
+  ['committed-by-counting', () => editedTemplate(...OF_PURE_TEMPLATE['commit-by-vote'])],
+  ['campaigned-without-vote', () => editedSecond(...OF_SECOND['learner-campaigns'])],
+  // This is a mistake only in a run with late snapshots.
+  ['snapshot-beyond-state', NEEDING_FREEDOMS['Labels a snapshot with its last applied index'][0]],
+])('a legal step that looks like the deviation %s is not blamed', async (kind, make) => {
+  const peer = await make();
+  function kindsIn({ schedule }, isForIdentity) {
+    const steps = new Steps(new Recording(peer, schedule, { strict: false }), isForIdentity);
+    return steps.all.flatMap((step) => findDeviation(steps, step)?.kind ?? []);
+  }
+  const accused = foundRun(
+    kind,
+    300,
+    (seed) => run(peer, { seed }),
+    (each) =>
+      each.verdict === 'pass' &&
+      !each.schedule.config.freedoms.includes('late-snapshots') &&
+      kindsIn(each, true).includes(kind),
+  );
+  expect(kindsIn(accused, false)).toEqual([]);
 });
