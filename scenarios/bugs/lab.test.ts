@@ -58,29 +58,25 @@ const judged = LAB_BUGS.flatMap(({ name }) =>
   leading(
     pairs.filter(({ planted }) => planted === name),
     1,
-    1,
   ),
 );
 
-test.each(leading(judged, 2, 15))(
-  '$planted makes $test fail',
-  async ({ lab, peer, test: name }) => {
-    const { low, run } = await firstFailure(lab, peer, name);
-    expect(run?.report).toMatchObject({ passed: false, failure: expect.any(String) });
+test.each(leading(judged, 2))('$planted makes $test fail', async ({ lab, peer, test: name }) => {
+  const { low, run } = await firstFailure(lab, peer, name);
+  expect(run?.report).toMatchObject({ passed: false, failure: expect.any(String) });
 
-    // The invariants find the bug no later than the harness, or not at all.
-    const seed = { high: 0, low };
-    const watched = await runLab(labTestNamed(name)!, { peer, seed });
-    const { violation, report } = watched;
-    if (lab.properties.length === 0) expect(violation).toBeNull();
-    else expect(lab.properties).toContain(violation?.property);
-    expect(report.failedAtMs).toBeLessThanOrEqual(run!.report.failedAtMs!);
-    expect(watched.events).toBeLessThanOrEqual(run!.events);
+  // The invariants find the bug no later than the harness, or not at all.
+  const seed = { high: 0, low };
+  const watched = await runLab(labTestNamed(name)!, { peer, seed });
+  const { violation, report } = watched;
+  if (lab.properties.length === 0) expect(violation).toBeNull();
+  else expect(lab.properties).toContain(violation?.property);
+  expect(report.failedAtMs).toBeLessThanOrEqual(run!.report.failedAtMs!);
+  expect(watched.events).toBeLessThanOrEqual(run!.events);
 
-    // The bug is to blame, not the seed.
-    expect((await judgedByLab(name, low, raft as Peer)).report.failure).toBeNull();
-  },
-);
+  // The bug is to blame, not the seed.
+  expect((await judgedByLab(name, low, raft as Peer)).report.failure).toBeNull();
+});
 
 ciTest('waiting for a heartbeat is no bug by itself', async () => {
   for (let low = 1; low <= sized(1); low++) {

@@ -9,7 +9,6 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { run } from '../../index.ts';
 import { PACKAGE } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { leading } from '../tier.ts';
 import { COLUMNS } from './commands.ts';
 import { foundSeed } from '../found-seed.ts';
 import { runInFolder } from '../command-in-folder.ts';
@@ -118,9 +117,7 @@ const SUMMARIES = {
   vitest: new RegExp(`Tests +${ROWS.length} failed \\| 1 passed`),
 };
 
-const TRIED_RUNNERS = leading(Object.keys(RUNNERS), 0, 1);
-
-test.each(TRIED_RUNNERS)('a saved test passes under %s only after a fix', async (runner) => {
+test.each(Object.keys(RUNNERS))('a saved test passes under %s only after a fix', async (runner) => {
   const folder = join(root, runner);
   mkdirSync(folder);
   const devDependencies = runner === 'node' ? {} : { [runner]: '*' };

@@ -11,7 +11,7 @@ import { tarball, User } from './installed.ts';
 
 const YARN = `@yarnpkg/cli-dist@${IS_RELEASE ? 'latest' : '4.19.0'}`;
 
-test.each(leading(TEMPLATES, 0, 1))('%s', async (kind) => {
+test.each(IS_RELEASE ? TEMPLATES : leading(TEMPLATES, 0, 1))('%s', async (kind) => {
   const devDependencies = { 'raft-sim': 'file:./raft-sim.tgz' };
   const files = { 'package.json': { devDependencies }, 'yarn.lock': '' };
   const user = new User(writeFiles(temporaryFolder(), files));
