@@ -78,7 +78,7 @@ test.each([
 });
 
 test.each(SITUATIONS.map((pair) => [pair[0].name, ...pair]))(
-  '%s fails within 600 seeds, and its twin passes',
+  '%s fails, and its twin passes',
   (name, faulty, twin) => {
     const { seed } = foundAlarm(name, 2_000, faulty);
     expect([faulty, twin].map((peer) => run(peer, { seed }).verdict)).toEqual([

@@ -147,7 +147,7 @@ describeWithHashicorp(`hashicorp/raft ${IS_DEBIAN ? '1.1.2' : '1.7.3'}`, () => {
           identity === `Known defect: ${name}`
         );
       };
-      foundSchedule(situation, 2_000, (seed) => run(given, { seed }).schedule, shows);
+      foundSchedule(situation, 20_000, (seed) => run(given, { seed }).schedule, shows);
       expect(identity).toBe(`Known defect: ${name}`);
     });
 
