@@ -13,9 +13,9 @@ import { COLUMNS } from './commands.ts';
 import { foundSeed } from '../found-seed.ts';
 import { runInFolder } from '../command-in-folder.ts';
 
-/** `recordedWith` is the peer as it was when its failure was saved. */
+/** `recordedWith` is the peer as it was when its failure was saved. A seed must also fail the `renamed` peers. */
 const ROWS = [
-  { name: 'votesTwice' },
+  { name: 'votesTwice', renamed: ['renamedTimer', 'renamedMessages'] },
   { name: 'wrongAnswer' },
   { name: 'renamedTimer', recordedWith: 'votesTwice' },
   { name: 'missing', recordedWith: 'votesTwice' },
@@ -63,11 +63,13 @@ beforeAll(async () => {
   cpSync('test/entry-points/project', root, { recursive: true });
   write('package.json', '{"type":"module"}');
   const peers = await import(join(root, 'peers.js'));
-  for (const { name, recordedWith } of ROWS) {
+  for (const { name, recordedWith, renamed = [] } of ROWS) {
     write(`${name}.js`, `export { ${name} as default } from './peers.js';`);
     write(`${name}.config.js`, `import peer from './${name}.js';\nexport default { peer };`);
     if (recordedWith !== undefined) continue;
-    const seed = foundSeed(name, 100, (low) => run(peers[name], { seed: low }).violation !== null);
+    const seed = foundSeed(name, 100, (low) =>
+      [name, ...renamed].every((each) => run(peers[each], { seed: low }).violation !== null),
+    );
     seeds[name] = seed;
     const shrunk = await raftSim(`shrink ${seed} --peer ${name}.js --runs 60 -o ${name}.json`);
     if (shrunk.code !== 0) throw new Error(`seed ${seed} of ${name}: ${shrunk.output}`);
