@@ -16,7 +16,7 @@ import { ended, runProgramAlone, startProgram } from '../../test/program.ts';
 import { loadExport } from '../../test/edited-peers.ts';
 import { firstAlarm } from '../../test/first-alarm.ts';
 import { WITHOUT_EXPRESS } from '../../test/http/programs.ts';
-import { foundRun, foundSeed } from '../../test/found-seed.ts';
+import { foundBy, foundSeed } from '../../test/found-seed.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { runInFolder } from '../../test/command-in-folder.ts';
 import { leading } from '../../test/tier.ts';
@@ -27,11 +27,16 @@ const stalling = loadExport(
   'raft',
   BUGS.find(({ name }) => name === STALL).edits,
 );
-const SEED = foundSeed(
-  'a stall',
-  100,
-  (seed) => firstAlarm(stalling, 1, seed)?.what.startsWith('Liveness') === true,
-);
+
+/** The tests below count the runs by the first starts of n1, so its disk must not be replaced. */
+const SEED = foundSeed('a stall', 100, (seed) => {
+  let starts = 0;
+  const init = (config, disk, incarnation) => {
+    if (config.id === 1 && !incarnation) starts++;
+    return stalling.init(config, disk, incarnation);
+  };
+  return firstAlarm({ ...stalling, init }, 1, seed)?.what.startsWith('Liveness') && starts === 1;
+});
 
 /** Only a run that lasts until its horizon has this many steps. */
 const LONG = { pure: 1_000, class: 2_500 };
@@ -89,18 +94,15 @@ test('a stall takes three whole runs and one process, and has the files of --ver
 
 /** Runs a recorded seed that fails, and the seeds after it. It does not shrink, which takes a hosted peer long. */
 function fromFirstFailure(name, { cwd }, ...options) {
-  const fuzz = (seed) => {
+  return foundBy(name, 100, async function from(first, last) {
     for (const file of ['long', 'failures'])
       rmSync(join(cwd, file), { recursive: true, force: true });
-    const args = ['fuzz', '--seeds', `${seed}..100`, '--jobs', '1', '--no-shrink', ...options];
-    return runInFolder(args, { cwd }).then((outcome) => ({ ...outcome, seed }));
-  };
-  return foundRun(
-    name,
-    100,
-    fuzz,
-    ({ out, seed }) => /in seed \S+:(\d+)/.exec(out)?.[1] === `${seed}`,
-  );
+    const args = ['fuzz', '--seeds', `${first}..100`, '--jobs', '1', '--no-shrink', ...options];
+    const outcome = await runInFolder(args, { cwd });
+    const seed = Number(/in seed \S+:(\d+)/.exec(outcome.out)?.[1]);
+    if (seed === first) return { ...outcome, seed };
+    return seed <= last ? from(seed, last) : null;
+  });
 }
 
 test.each(leading(['no-backoff', 'refused-snapshot', 'hung-caller'], 0, 1))(
