@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { writeScaffold } from '../../cli/commands/init/scaffold.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { runInFolder } from '../command-in-folder.ts';
-import { foundSeed } from '../found-seed.ts';
+import { foundRun } from '../found-seed.ts';
 import { runProgramAlone } from '../program.ts';
 
 let cwd;
@@ -13,12 +13,14 @@ let cwd;
 let original;
 const run = async (words) => (await runInFolder(words.split(' '), { cwd })).out;
 
-/** Returns the report of a recorded seed, whose run without shrinking must show `situation`. */
-async function fuzz(name, peer, situation = /VIOLATION/, start = runInFolder) {
+/** Returns the report of a recorded seed. It must show `situation` without shrinking, and not `unfit` with it. */
+function fuzz(name, peer, { situation = /VIOLATION/, unfit, start = runInFolder } = {}) {
   const words = (low) => `fuzz --peer ${peer} --seeds ${low} --jobs 1`;
-  const shows = async (low) => situation.test(await run(`${words(low)} --no-shrink`));
-  const seed = await foundSeed(name, 100, shows);
-  return (await start(words(seed).split(' '), { cwd })).out;
+  const reportOf = async (low) =>
+    situation.test(await run(`${words(low)} --no-shrink`))
+      ? (await start(words(low).split(' '), { cwd })).out
+      : null;
+  return foundRun(name, 100, reportOf, (out) => out !== null && !unfit?.test(out));
 }
 
 beforeAll(() => {
@@ -64,7 +66,11 @@ test('a class that exits at its start gets the history of its disk, and no advic
 $&`,
     );
   writeFileSync(join(cwd, 'wal.ts'), text);
-  const out = await fuzz('an exit', 'wal-peer.ts', /process\.exit was called/);
+  // A long history leaves rows out.
+  const out = await fuzz('an exit', 'wal-peer.ts', {
+    situation: /process\.exit was called/,
+    unfit: /--verbose adds/,
+  });
   expect(out).toMatch(
     /^ {2}Files {6}it takes a power loss, not only a kill\n {2}Note {7}This failure needs a power loss.*\n.*\n\nHistory of the disk/m,
   );
@@ -80,7 +86,7 @@ test('a server whose start threw is down, and a note on only the original run is
     return raft.init(config, disk);
   }`;
   const peer = writePeer('unreadable', 'raft', init);
-  const out = await fuzz('a note', peer, /^ {2}Note/m);
+  const out = await fuzz('a note', peer, { situation: /^ {2}Note/m });
   expect(out.match(/^ {2}(?:Note|Original|Rule)/gm)).toEqual(['  Rule', '  Original']);
   expect(out).toMatch(
     /STARTS from its disk(?:, and throws|; n1 throws Error: unreadable, at \S+)\n\n/,
@@ -106,12 +112,10 @@ function step(config, state, input) {
   }
   return finish(raft.step(config, state, input));
 }`;
-  const out = await fuzz(
-    'a swallowed request',
-    writePeer('swallows', 'raft', 'step', functions),
-    /gives no answer as follower/,
-    runProgramAlone,
-  );
+  const out = await fuzz('a swallowed request', writePeer('swallows', 'raft', 'step', functions), {
+    situation: /gives no answer as follower/,
+    start: runProgramAlone,
+  });
   expect(out).toMatch(/gives no answer as follower\s+onPropose swallows\.mjs:3/);
 });
 
