@@ -1,7 +1,9 @@
 /** A violation's sentence states what was observed, and each guess follows it as a note. */
 import { expect, test } from '@jest/globals';
+import { run } from '../../index.ts';
 import { editedSecond, editedTemplate } from '../../test/edited-peers.ts';
-import { firstAlarm } from '../../test/first-alarm.ts';
+import { foundAlarm } from '../../test/first-alarm.ts';
+import { foundRun } from '../../test/found-seed.ts';
 import { replaySaved } from '../../test/peers/saved.ts';
 
 test('a view that is right is not blamed for entries that the Raft has dropped', () => {
@@ -37,8 +39,8 @@ test.each([
   ],
   ['a voter', 'effects.push(electionTimer(config));\n  }\n  send', `${CANCEL} } send`],
   ['a losing candidate', IF_LEADER, `if (state.role === 'candidate') ${CANCEL} ${IF_LEADER}`],
-])('the default checks find that %s has lost its timer', (_, ...edit) => {
-  expect(firstAlarm(editedTemplate(edit), 200).what).toMatch(/^Liveness After Heal/);
+])('the default checks find that %s has lost its timer', (name, ...edit) => {
+  expect(foundAlarm(name, 3_000, editedTemplate(edit)).what).toMatch(/^Liveness After Heal/);
 });
 
 test('a witness that never sets a timer passes', () => {
@@ -52,5 +54,13 @@ test('a witness that never sets a timer passes', () => {
       "effects: server.effects.filter((it) => config.id !== 5 || it.type !== 'setTimer') };",
     ],
   );
-  expect(firstAlarm(peer, 10)).toBeNull();
+  // If the others need its vote, a witness with the newest log does block every election.
+  const { verdict } = foundRun(
+    'a recovery of all servers',
+    100,
+    (seed) => run(peer, { seed, servers: 5 }),
+    ({ schedule: { config } }) =>
+      config.healAtUs < config.durationUs && config.lostForGood === undefined,
+  );
+  expect(verdict).toBe('pass');
 });

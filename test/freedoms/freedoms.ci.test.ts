@@ -6,7 +6,6 @@ import { run, shrink } from '../../index.ts';
 import { Recording } from '../../record/recording.ts';
 import { runSchedule } from '../../sim/run.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
-import { foundAlarm } from '../first-alarm.ts';
 import {
   editedClass,
   flushingClass,
@@ -17,8 +16,14 @@ import {
 } from './mistakes.ts';
 import { foundRun, foundSchedule } from '../found-seed.ts';
 
-const search = (peer, name) => foundAlarm(name, 3_000, peer);
-const checkOf = (alarm) => alarm?.what.split(':')[0];
+/** Returns a run of a recorded seed that violates `check`. Other runs may violate another check first. */
+const failureOf = (name, peer, check) =>
+  foundRun(
+    name,
+    3_000,
+    (seed) => run(peer, { seed }),
+    ({ violation }) => violation?.property === check,
+  );
 
 test('each row of the table has a mistake here, or is not modelled', () => {
   const [section] = /## Freedoms of the contract[^#]*(?:#[^#]+)*/.exec(
@@ -36,9 +41,8 @@ test.each(Object.entries(NEEDING_FREEDOMS))(
   '%s: it fails only with its freedom, which the report names',
   (name, [make, check, note]) => {
     const peer = make();
-    const alarm = search(peer, name);
-    expect([checkOf(alarm), alarm.notes]).toEqual([check, expect.arrayContaining([note])]);
-    const { schedule } = run(peer, { seed: alarm.seed });
+    const { schedule, violation } = failureOf(name, peer, check);
+    expect(violation.notes.map(({ code }) => code)).toContain(note);
     const config = { ...schedule.config, freedoms: [] };
     expect(runSchedule(peer, { ...schedule, config }).violation).toBeNull();
   },
@@ -58,21 +62,21 @@ test('shrinking drops the freedoms that a failure does not need', () => {
 });
 
 test('the rule about outdated snapshots can be disabled', () => {
-  const { seed } = search(rewinding, 'Passes on an outdated snapshot');
+  const { seed } = failureOf('Passes on an outdated snapshot', rewinding, 'Apply Order').schedule;
   expect(run(rewinding, { seed, without: ['Snapshot Order'] }).verdict).toBe('pass');
 });
 
 test.each(Object.entries(OTHERS))('%s: it fails', (name, [make, check]) => {
-  expect(checkOf(search(make(), name))).toBe(check);
+  expect(failureOf(name, make(), check).verdict).toBe('violation');
 });
 
 test.each(Object.entries(OVERTAKEN))('%s: the class fails', async (name, [edits, check]) => {
-  expect(checkOf(search(await editedClass(edits), name))).toBe(check);
+  expect(failureOf(name, await editedClass(edits), check).verdict).toBe('violation');
 });
 
 test('a class whose writes wait for a timer reaches the bug in its rare snapshot', async () => {
   const peer = await flushingClass(2, ['this.log = agrees ?', 'this.log = false ?']);
-  expect(checkOf(foundAlarm('a rare snapshot', 2_000, peer))).toBe('Effect Consistency');
+  expect(failureOf('a rare snapshot', peer, 'Effect Consistency').verdict).toBe('violation');
 });
 
 test('a deposed leader may commit on a late reply, and compact in the same step', async () => {

@@ -3,6 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { run } from '../../index.ts';
+import { runSchedule } from '../../sim/run.ts';
+import { toDecisions } from '../../sim/to-decisions.ts';
 import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
 import { redefine, replace } from '../../tools/mutants/edits.ts';
 import { VARIANTS } from '../../tools/mutants/second/variants.ts';
@@ -12,7 +14,7 @@ import { sized } from '../tier.ts';
 import { anyPeer, peerOf, ROWS } from './choices.ts';
 import { DESIGNS } from './designs.ts';
 import { replaySaved } from '../peers/saved.ts';
-import { foundSeed } from '../found-seed.ts';
+import { foundSchedule, foundSeed } from '../found-seed.ts';
 
 const PEERS = sized(24);
 const SEEDS = sized(2);
@@ -61,7 +63,7 @@ test("a group of writes may replace a vote by the term's winner before that vote
   const edits =
     'noop-on-demand only-at-heartbeats hint-without-term pipelining save-at-each-append never-compacts trailing-entries pre-candidates vote-for-winner forwarded-proposals catches-up-first';
   const peer = peerOf({ raft: 'second', edits: edits.split(' ') });
-  const replacesPendingVote = (seed) => {
+  const replacesPendingVote = (schedule) => {
     const pending = new Map();
     let hasReplaced = false;
     const step = (config, state, input) => {
@@ -76,10 +78,13 @@ test("a group of writes may replace a vote by the term's winner before that vote
       return result;
     };
     const init = (config, ...rest) => (pending.delete(config.id), peer.init(config, ...rest));
-    const { schedule } = run({ ...peer, init, step }, { seed });
+    runSchedule({ ...peer, init, step }, schedule);
     return hasReplaced && schedule.config.freedoms.includes('grouped-writes');
   };
-  expect(firstAlarm(peer, 1, foundSeed('a replaced vote', 10_000, replacesPendingVote))).toBeNull();
+  // Fewer than one run in several thousand has this situation.
+  const draw = (seed) => toDecisions(peer, run(peer, { seed }).schedule).schedule;
+  const schedule = foundSchedule('a replaced vote', 100_000, draw, replacesPendingVote);
+  expect(runSchedule(peer, schedule).verdict).toBe('pass');
 });
 
 test('a peer without claims may start in the term of its last entry', () => {
