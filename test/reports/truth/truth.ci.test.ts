@@ -39,7 +39,7 @@ const ofOneFile = (bug) =>
 
 test('a history ends a step at the call in which its server was killed', async () => {
   expect(await ofOneFile('two saves')).toMatch(
-    /writes next \(interrupted\).*\n +#\d+ +n\d +is killed/,
+    /(?:creates|writes) next \(interrupted\).*\n +#\d+ +n\d +is killed/,
   );
 });
 
