@@ -93,7 +93,7 @@ test('an edit reaches the next round by each of seven routes', async () => {
 test('a prepared round gives a class the hash of a cold command', async () => {
   const text = readFileSync('examples/class/raft.ts', 'utf8');
   const project = new Project({
-    'raft.ts': text.replace('(this.votedFor ?? from) !== from', 'false'),
+    'raft.ts': text.replace('(this.votedFor ?? from) !== from', 'this.isMissing()'),
     'adapter.ts': readFileSync('examples/class/adapter.ts', 'utf8'),
     'peer.ts': readFileSync('cli/templates/class/peer.ts', 'utf8'),
   });

@@ -8,6 +8,7 @@ import { check, readHistory, register } from '../../linearizability/index.ts';
 import { printHistory } from '../../record/exports/history.ts';
 import { Recording } from '../../record/recording.ts';
 import { errorOf } from '../../test/error-of.ts';
+import { foundRun } from '../../test/found-seed.ts';
 import { replaySaved } from '../../test/guests/saved-runs.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
@@ -206,10 +207,16 @@ ciTest.each([
 ] as const)(
   'the exported history has the answers of the store, and is %s',
   async (verdict, edits) => {
-    const { peer, schedule } = drawSeed(await hostEdited(folder, STORE_CLASS, edits), 1);
-    const config = { ...schedule.config, without: ['Read Quorum'] };
-    const text = printHistory(new Recording(peer, { ...schedule, config }));
-    for (const type of ['ok', 'fail']) expect(text).toContain(`"type":"${type}"`);
+    const given = await hostEdited(folder, STORE_CLASS, edits);
+    const recordingOf = (seed) => {
+      const { peer, schedule } = drawSeed(given, seed);
+      const config = { ...schedule.config, without: ['Read Quorum'] };
+      return new Recording(peer, { ...schedule, config });
+    };
+    const shows = (recording) =>
+      recording.violation?.property === (edits.length > 0 ? 'Linearizability' : undefined) &&
+      ['ok', 'fail'].every((type) => printHistory(recording).includes(`"type":"${type}"`));
+    const text = printHistory(foundRun(`answers that are ${verdict}`, 300, recordingOf, shows));
     expect(check(register, readHistory(text, 'history')).verdict).toBe(verdict);
   },
 );

@@ -11,6 +11,7 @@ import type { Schedule } from '../../sim/schedule/schedule.ts';
 import { simulate } from '../../sim/simulate.ts';
 import { toDecisions } from '../../sim/to-decisions.ts';
 import type { Observer } from '../../sim/world/observer.ts';
+import { foundRun } from '../../test/found-seed.ts';
 import { temporaryFolder } from '../../test/temporary-folder.ts';
 import { leading, sized } from '../../test/tier.ts';
 import { ciTest } from '../../test/tiered-test.ts';
@@ -165,7 +166,7 @@ test('a server crashes while it writes a snapshot that it has received', () => {
 
 test('long logs come at fixed seeds, and never for a peer that needs a clock', () => {
   const commands = (peer: Peer, seed: number): unknown =>
-    directionOf(drawn(peer, seed, 3))?.commands;
+    directionOf(drawAdaptive(peer, seedOf(seed), 3))?.commands;
   const hosted = withMembers(raft, { states: 'mutable' });
   expect([200, 400, 401, 4_000].map((seed) => commands(raft, seed))).toEqual([
     300,
@@ -174,7 +175,7 @@ test('long logs come at fixed seeds, and never for a peer that needs a clock', (
     12_000,
   ]);
   expect([40, 800].map((seed) => commands(hosted, seed))).toEqual([300, 12_000]);
-  expect(drawn(guardedRaft, 200, 3).walk).toBeUndefined();
+  expect(drawAdaptive(guardedRaft, seedOf(200), 3).walk).toBeUndefined();
 });
 
 ciTest('a leader that sends its backlog with every command sends a linear number of items', () => {
@@ -191,7 +192,13 @@ ciTest('a leader that sends its backlog with every command sends a linear number
     });
     return { state, effects: [...effects, ...backlogs] as never };
   };
-  const simulation = runToEnd(withClients({ ...raft, step }), drawn(raft, 2_800, 3));
+  const schedule = foundRun(
+    '5,200 commands',
+    10_000,
+    (seed) => drawn(raft, seed, 3),
+    (each) => directionOf(each)?.commands === 5_200,
+  );
+  const simulation = runToEnd(withClients({ ...raft, step }), schedule);
   expect(simulation.violation).toBeNull();
   expect(simulation.ledger.committedIndex).toBeGreaterThan(5_200);
   expect(longest).toBeGreaterThan(1_024);
