@@ -77,7 +77,7 @@ function failureOf({ name, format, head }) {
   const check = isTrace ? /^\{"violation":"([^"]+)"/m.exec(read(name))?.[1] : head.expect?.property;
   if (check == null) return { name, words: null };
   const peer = isTrace ? peerOfTrace(name) : head.peer.file;
-  return { name, words: `VIOLATION of ${check} (`, peer };
+  return { name, words: `VIOLATION of ${check} (`, peer, isRedrawn: isTrace && head.walk === true };
 }
 
 const RECORDED = filesOf('schedule', 'trace', 'lab-run', 'go-test-run')
@@ -105,14 +105,31 @@ const withoutCopies = (failures) => [
   ).values(),
 ];
 
-withPeers(withoutCopies(FAILURES.filter(({ name }) => !EXCEPTED.includes(name))), (rows) => {
-  test.each(rows)('%s violates the same check', async (_, failure) => {
-    expect(await replay(failure)).toEqual({
-      code: 1,
-      text: expect.stringContaining(failure.words),
+const REPLAYED = withoutCopies(FAILURES.filter(({ name }) => !EXCEPTED.includes(name)));
+
+withPeers(
+  REPLAYED.filter(({ isRedrawn }) => !isRedrawn),
+  (rows) => {
+    test.each(rows)('%s violates the same check', async (_, failure) => {
+      expect(await replay(failure)).toEqual({
+        code: 1,
+        text: expect.stringContaining(failure.words),
+      });
     });
-  });
-});
+  },
+);
+
+// The trace of a walk holds only its seed, so another generator may give it a run that passes.
+withPeers(
+  REPLAYED.filter(({ isRedrawn }) => isRedrawn),
+  (rows) => {
+    test.each(rows)('%s violates the same check, or shows no repair', async (_, failure) => {
+      const ended = await replay(failure);
+      const violated = { code: 1, text: expect.stringContaining(failure.words) };
+      expect(ended).toEqual(ended.code === 1 ? violated : NO_REPAIR);
+    });
+  },
+);
 
 test('at most 2% of the failures are exceptions', () => {
   expect(EXCEPTED.length).toBeLessThanOrEqual(0.02 * FAILURES.length);
