@@ -3,6 +3,7 @@ import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { CampaignReport } from '../../../project/config/reporter.ts';
+import { foundRun } from '../../../test/found-seed.ts';
 import { type Ended } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { FAULTY, FEW_SEEDS, Project, REPAIRED } from '../../watch/testing.ts';
@@ -59,12 +60,26 @@ test('a shrunk failure that still fails is reported before any seed, and only on
 });
 
 test('a failure is not gone while its original run fails', async () => {
+  const { report: original } = await foundRun(
+    'a second vote in a later term that shrinks to the first',
+    100,
+    (seed) => {
+      for (const folder of [join(project.cwd, 'failures'), state])
+        rmSync(folder, { recursive: true, force: true });
+      return fuzz('--seeds', `${seed}..${seed}`);
+    },
+    ({ report: { failures }, out }) =>
+      /in term (?!1\b)/.test(failures[0]?.message ?? '') && /Violation .* in term 1\b/.test(out),
+  );
   project.write(
     'raft.ts',
     REPAIRED.replace('const isFree = [', 'const isFree = state.term > 1 || ['),
   );
   const { statuses, report } = await again();
-  expect([statuses, report.failures[0]!.hash]).toEqual([['still fails'], first.failures[0]!.hash]);
+  expect([statuses, report.failures[0]!.hash]).toEqual([
+    ['still fails'],
+    original.failures[0]!.hash,
+  ]);
 });
 
 test('after a fix all seeds run, and the failure can still be saved', async () => {
