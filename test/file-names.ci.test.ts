@@ -9,12 +9,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Editor } from '../cli/servers/dap/testing.ts';
 import { decodeRun } from '../explorer/decode.ts';
 import { MAIN, PACKAGE, runProgramAlone } from './program.ts';
 import { ELECTING_RAFT } from './pure-template.ts';
 import { runInFolder } from './command-in-folder.ts';
+import { foundSeed } from './found-seed.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { leading } from './tier.ts';
 
@@ -55,11 +56,19 @@ describe.each(cases)('a %s peer in %s', (kind, name) => {
   for (const [each, text] of Object.entries(texts)) writeFileSync(join(cwd, name, each), text);
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   const run = (...args: string[]) => runProgramAlone([...args, '--peer', peer], { cwd });
+  let seed;
+  beforeAll(async () => {
+    const options = ['--peer', peer, '--failures', temporaryFolder(), '--no-shrink', '--jobs', '1'];
+    seed = await foundSeed(`${kind}: a violation of safety`, 100, async (low) => {
+      const { out } = await runInFolder(['fuzz', '--seeds', `${low}..${low}`, ...options], { cwd });
+      return /VIOLATION of (?!Liveness)/.test(out);
+    });
+  });
   const fuzz = (...reporters: string[]) =>
     run(
       'fuzz',
       '--seeds',
-      '1..1',
+      `${seed}..${seed}`,
       '--jobs',
       '1',
       ...reporters.flatMap((each) => ['--reporter', each]),

@@ -8,17 +8,22 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Session } from '../../../debugger/session.ts';
 import { ASYNC_CLASS, drawSeed, hostEdited } from '../../../host/class/testing.ts';
 import { raft } from '../../../raft/index.ts';
+import { foundSeed } from '../../../test/found-seed.ts';
 import { MAIN } from '../../../test/program.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
 import { raft as template } from '../../templates/pure/peer.ts';
 import { QuietStepper } from './io.ts';
 
-/** Steps through the first election, and returns the output of the last of some commands. */
-function stepping(given) {
-  const { peer, schedule } = drawSeed(given, 1);
+function firstEvents(given, seed) {
+  const { peer, schedule } = drawSeed(given, seed);
   const config = { ...schedule.config, limits: { ...schedule.config.limits, maxEvents: 12 } };
-  const stepper = new QuietStepper(new Session(peer, { ...schedule, config }));
+  return new Session(peer, { ...schedule, config });
+}
+
+/** Steps through the first election, and returns the output of the last of some commands. */
+function stepping(given, seed = 1) {
+  const stepper = new QuietStepper(firstEvents(given, seed));
   return (...commands) => commands.map((each) => stepper.answer(each).join('\n')).at(-1);
 }
 
@@ -30,7 +35,17 @@ const lineOf = (code) =>
 describe('for a class', () => {
   let ask;
   beforeAll(async () => {
-    ask = stepping(await hostEdited(temporaryFolder(), ASYNC_CLASS));
+    const peer = await hostEdited(temporaryFolder(), ASYNC_CLASS);
+    const seed = foundSeed('a vote in event 9 elects n1 of three servers', 500, (low) => {
+      const { recording } = firstEvents(peer, low);
+      return (
+        recording.size === 3 &&
+        recording.length === 12 &&
+        recording.events[9].sent.some(({ vote }) => vote === 1) &&
+        [10, 11].map((position) => recording.viewAt(1, position).role).join() === 'candidate,leader'
+      );
+    });
+    ask = stepping(peer, seed);
   });
 
   test('code shows the lines after an await, and then the changes', () => {
