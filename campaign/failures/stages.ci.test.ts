@@ -35,7 +35,8 @@ const SEED = foundSeed('a stall', 100, (seed) => {
     if (config.id === 1 && !incarnation) starts++;
     return stalling.init(config, disk, incarnation);
   };
-  return firstAlarm({ ...stalling, init }, 1, seed)?.what.startsWith('Liveness') && starts === 1;
+  const isStall = firstAlarm({ ...stalling, init }, 1, seed)?.what.startsWith('Liveness') === true;
+  return isStall && starts === 1;
 });
 
 /** Only a run that lasts until its horizon has this many steps. */

@@ -82,8 +82,8 @@ test.each([
   ['campaigned-without-vote', () => editedSecond(...OF_SECOND['learner-campaigns'])],
   // This is a mistake only in a run with late snapshots.
   ['snapshot-beyond-state', NEEDING_FREEDOMS['Labels a snapshot with its last applied index'][0]],
-])('a legal step that looks like the deviation %s is not blamed', async (kind, make) => {
-  const peer = await make();
+])('a legal step that looks like the deviation %s is not blamed', (kind, make) => {
+  const peer = make();
   function kindsIn({ schedule }, isForIdentity) {
     const steps = new Steps(new Recording(peer, schedule, { strict: false }), isForIdentity);
     return steps.all.flatMap((step) => findDeviation(steps, step)?.kind ?? []);
