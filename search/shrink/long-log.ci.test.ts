@@ -2,7 +2,15 @@ import { expect, test } from '@jest/globals';
 import { run } from '../../api/run.ts';
 import { raft } from '../../raft/index.ts';
 import { withClients } from '../../scenarios/subject.ts';
+import { foundSchedule } from '../../test/found-seed.ts';
 import { shrinkWithin } from './driver.ts';
+
+const schedule = foundSchedule(
+  'a long log',
+  4_000,
+  (seed) => run(raft, { seed, servers: 3 }).schedule,
+  ({ walk }) => walk?.walker.direction?.commands === 1_100,
+);
 
 /** Shrinks a run of 1,100 commands, in which a leader throws at a follower that lacks `limit` entries. */
 function shrinkOverflow(limit: number, events: number) {
@@ -11,7 +19,6 @@ function shrinkOverflow(limit: number, events: number) {
     if (match !== undefined && state.log.lastIndex - match >= limit) throw new Error('overflow');
     return raft.step(config, state, input);
   };
-  const { schedule } = run(raft, { seed: 400, servers: 3 });
   const passes: string[] = [];
   const onProgress = ({ pass }): number => passes.push(pass);
   const peer = withClients({ ...raft, step });

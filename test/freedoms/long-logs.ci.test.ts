@@ -3,10 +3,12 @@ import { expect, test } from '@jest/globals';
 import { fuzz, run } from '../../index.ts';
 import { OF_PURE_TEMPLATE } from '../../tools/mutants/designs.ts';
 import { editedTemplate } from '../edited-peers.ts';
+import { foundSeed } from '../found-seed.ts';
 
-const LONG = { seed: 400, servers: 3 };
 const WHOLE = { longLogCommands: 1_100, longLogCommitted: 1_100, longLogStoppedAt: 0 };
 const flushing = editedTemplate(...OF_PURE_TEMPLATE['group-commit']);
+const isLong = (seed) => run(flushing, { seed, servers: 3 }).longLog?.longLogCommands === 1_100;
+const LONG = { seed: foundSeed('a long log', 4_000, isLong), servers: 3 };
 
 /** Adds a timer of 5 ms that does nothing, and runs all the time while `polls(state)`. */
 function polling(peer, polls) {
@@ -57,7 +59,12 @@ test('a pass names the long log that has stalled', () => {
     return { state, effects: effects.map(slow) };
   };
   const peer = { ...flushing, step };
-  const { verdict, summary } = fuzz(peer, { seeds: [400], servers: 3 });
+  const stalls = (seed) => {
+    const { longLog } = run(peer, { seed, servers: 3 });
+    return longLog?.longLogCommands === 1_100 && longLog.longLogCommitted < 10;
+  };
+  const seeds = [foundSeed('a stalled long log', 4_000, stalls)];
+  const { verdict, summary } = fuzz(peer, { seeds, servers: 3 });
   expect(verdict).toBe('pass');
   expect(summary).toMatch(
     /Not tested +long logs \(only \d of their 1100 commands were committed\)/,

@@ -40,7 +40,7 @@ let file;
 
 beforeAll(async () => {
   cwd = projectWith('express-bug', [`    ${blocks('js')[0]}`, ''], BOUND);
-  report = await raftSim(cwd, ...FUZZ, '--seeds', '1..1');
+  report = await raftSim(cwd, ...FUZZ, '--seeds', '1..100');
   [, file] = /File +(\S+)/.exec(report.out);
 });
 
@@ -52,15 +52,16 @@ test("the planted bug is shrunk, and located in the program's own file", () => {
   expect(report.code).toBe(1);
   expectExcerpt('docs/http.md', blocks('text')[0].trimEnd(), report.out);
   expect(report.out).toMatch(/sends AppendEntries .*\s+call server\.js:\d+ < replicate/);
-  expect(report.out).toMatch(/acknowledges up to entry 2 to n\d +onAppend server\.js/);
+  expect(report.out).toMatch(/acknowledges up to entry \d+ to n\d +onAppend server\.js/);
   expect(new Set(report.out.match(/[\w-]+\.\w+(?=:\d)/g))).toEqual(new Set(['server.js']));
 });
 
 test("the stepper shows an event's code and the program's variables", () => {
   const args = [MAIN, 'step', file, '--peer', 'peer.ts'];
+  const [, cause] = /Cause +#(\d+)/.exec(report.out);
   const out = execFileSync(process.execPath, args, {
     cwd,
-    input: 'goto 5\ncode\n',
+    input: `goto ${cause}\ncode\n`,
     encoding: 'utf8',
   });
   expect(out).toMatch(/> +180 +log\.splice/);

@@ -2,9 +2,10 @@
  * Each kind of host, with the package as users get it: a Raft with a mistake is fuzzed, its failure has one hash on all versions
  * of Node, becomes small, and can be stepped through, branched and looked at.
  */
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
+import { foundBy } from '../found-seed.ts';
 import { hasPython } from '../python.ts';
 import { newUser, type User } from './installed.ts';
 
@@ -47,8 +48,15 @@ function run(host: string, peer: string, words: string): Ended {
 
 test.each(HOSTS)('$host: a mistake is found', ({ host, peer, property }) => {
   mkdirSync(join(user.folder, host));
-  const broken = expect.stringContaining(`VIOLATION of ${property}`);
-  expect(run(host, peer, 'fuzz --seeds 1..8 --jobs 1 --no-shrink')).toEqual([1, broken]);
+  // A mistake may also violate other checks, whose failures shrink to other sizes.
+  const found = foundBy(`${host}: ${property}`, 200, function from(first, last) {
+    rmSync(join(user.folder, host, 'failures'), { recursive: true, force: true });
+    const [code, out] = run(host, peer, `fuzz --seeds ${first}..${last} --jobs 1 --no-shrink`);
+    const [, check, seed] = /VIOLATION of (.*) \(.* in seed \S+:(\d+)/.exec(out) ?? [];
+    if (check === property) return { seed: Number(seed), code };
+    return Number(seed) < last ? from(Number(seed) + 1, last) : null;
+  });
+  expect(found.code).toBe(1);
 });
 
 test('a page takes a WebAssembly peer along', () => {

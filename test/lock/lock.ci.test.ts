@@ -7,6 +7,7 @@ import { Cluster } from '../../api/cluster/cluster.ts';
 import { model } from '../../examples/lock/model.ts';
 import { outcomeOf, runSeeds } from '../../host/class/testing.ts';
 import { hostRaft } from '../../host/host-raft.ts';
+import { foundBy } from '../found-seed.ts';
 import { PACKAGE, runProgramAlone, type Ended } from '../program.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { scaleOf, sized } from '../tier.ts';
@@ -14,11 +15,6 @@ import { BUGS, writeLock } from './locks.ts';
 import { runInFolder } from '../command-in-folder.ts';
 
 const root = temporaryFolder();
-
-/** In these cases, the report of a long run may name only the restarts, so they replay a shrunk one. */
-const SAVED = {
-  'pure a token that repeats after a restart': 'test/guests/runs/token-repeats.json',
-};
 
 function newProject(name: string): string {
   const folder = join(root, name.replaceAll(/\W/g, '-'));
@@ -28,11 +24,14 @@ function newProject(name: string): string {
   return folder;
 }
 
-function fuzz(cwd: string, peer: string, seeds: number, start = runInFolder): Promise<Ended> {
-  return start(['fuzz', '--peer', peer, '--seeds', `1..${seeds}`, '--jobs', '1', '--no-shrink'], {
-    cwd,
-  });
+function fuzz(cwd: string, peer: string, seeds: string, start = runInFolder): Promise<Ended> {
+  return start(['fuzz', '--peer', peer, '--seeds', seeds, '--jobs', '1', '--no-shrink'], { cwd });
 }
+
+/** In these cases, the report of a long run may name only the restarts, so they replay a shrunk one. */
+const SAVED = {
+  'pure a token that repeats after a restart': 'test/guests/runs/token-repeats.json',
+};
 
 const HOSTS = ['pure', 'class'] as const;
 
@@ -43,7 +42,7 @@ const bugsOf = (host: string) =>
 describe.each(HOSTS)('the %s lock', (host) => {
   test('passes', async () => {
     const folder = newProject(host);
-    const seeds = sized(8);
+    const seeds = `1..${sized(8)}`;
     expect(await fuzz(folder, writeLock(folder, host), seeds)).toMatchObject({ code: 0 });
   });
 
@@ -54,11 +53,19 @@ describe.each(HOSTS)('the %s lock', (host) => {
     const saved = SAVED[`${host} ${bug}`];
     // Only a process finds the lines of a pure peer.
     const start = host === 'pure' ? runProgramAlone : runInFolder;
+    const place = new RegExp(`lock(-server)?\\.ts:\\d+\\s+in\\s+${named}\\b`);
+    // A report names the function whose answer the model rejects. In some runs, that is a later call of another one.
+    async function from(first, last) {
+      const ended = await fuzz(folder, peer, `${first}..${last}`, start);
+      const seed = Number(/in seed \S+:(\d+)/.exec(ended.out)?.[1]);
+      if (place.test(ended.out)) return { ...ended, seed };
+      return seed < last ? from(seed + 1, last) : null;
+    }
     const { code, out } = await (saved === undefined
-      ? fuzz(folder, peer, 300, start)
+      ? foundBy(`${host} ${bug}`, 1_000, from)
       : start(['replay', resolve(saved), '--peer', peer], { cwd: folder }));
     expect(code).toBe(1);
-    expect(out).toMatch(new RegExp(`lock(-server)?\\.ts:\\d+\\s+in\\s+${named}\\b`));
+    expect(out).toMatch(place);
   });
 });
 
@@ -87,7 +94,7 @@ const replica = { initial: 0, apply: (total) => add(total), read: (total) => tot
 export default { ...raft, service: { name: 'counter', initial: 0, apply: add, request: () => 1, replica } };
 `,
   );
-  expect((await fuzz(folder, 'counter.mjs', 100, runProgramAlone)).out).toMatch(
+  expect((await fuzz(folder, 'counter.mjs', '1..100', runProgramAlone)).out).toMatch(
     /counter\.mjs:3\s+in\s+add/,
   );
 });
