@@ -79,6 +79,14 @@ describe('the caveats of a pass', () => {
       ],
     ],
     [
+      'an adapter has no reads',
+      {
+        peer: { adapterTraits: { hasAdapter: true } },
+        checks: [check('A', lackingInput('read'))],
+      },
+      ['major: reads (not in the adapter)'],
+    ],
+    [
       'violations and stalls were excused',
       { totals: { excused: 1, excusedStalls: 2, excusedRequests: 1 } },
       [

@@ -109,6 +109,34 @@ describe('the gate', () => {
     expect(findGaps(chaos, emptied).situations.length).toBeGreaterThan(30);
   });
 
+  test('requires no local invariant of a narrow scenario, and no crash of a peer that cannot restart', () => {
+    const peer = { ...chaos.peer, adapterTraits: { restarts: false } };
+    const gaps = findGaps({ ...chaos, thorough: false, peer }, new RunningTotals().totals());
+    expect(gaps.invariants).toContain('Election Safety');
+    expect(gaps.invariants).not.toContain('Vote Once');
+    expect(gaps.faults).toContain('pause');
+    expect(gaps.faults).not.toContain('crash');
+  });
+
+  test('names the inputs that a peer lacks, and only the first of many cells', () => {
+    const none = {
+      faults: [],
+      situations: [],
+      invariants: [],
+      blindRegressions: [],
+    };
+    const many = [...'abcdefgh'];
+    const gaps = listGaps(
+      { ...none, features: ['read'], cells: many, contradicted: many },
+      'reads',
+    );
+    expect(gaps.map(({ text }) => text.split(': ')[1])).toEqual([
+      'the peer must have read in its inputs',
+      'a, b, c, d, e and 3 more',
+      'a, b, c, d, e and 3 more',
+    ]);
+  });
+
   test('fails if a cell is reached that is declared impossible', () => {
     const wrong = 'leader Heartbeat same equal';
     const counts = { ...totals.tally.cells, [wrong]: 1 };

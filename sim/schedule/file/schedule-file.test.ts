@@ -540,6 +540,31 @@ describe('an invalid schedule file is rejected with a typed error that gives loc
     );
   });
 
+  const asking = (request) => withDecided([{ do: 'ask', node: 1, request }]);
+
+  test.each([
+    ['config', withField(['config'], 7), 'an object'],
+    ['expect.hash', withField(['expect', 'hash'], `${HASH}0`), '16 hexadecimal digits'],
+    ['expect.verdict', withField(['expect', 'verdict'], 'x'), expect.stringContaining('"pass"')],
+    [
+      'faults[0].links',
+      withField(['faults'], cut(Array(10_000).fill(0))),
+      expect.stringMatching(/^at most \d+ items/),
+    ],
+    ['decisions[0].request.to', asking({ type: 'transfer', to: 6 }), 'an integer from 1 to 5'],
+    [
+      'decisions[0].request.voters[1]',
+      asking({ type: 'reconfigure', id: 'a', voters: [1, 1], learners: [] }),
+      'each server once, as a voter or a learner',
+    ],
+  ])('the error at %s says what is expected', (path, input, expected) => {
+    expect(errorOf(input)).toMatchObject({ path, expected });
+  });
+
+  ciTest('a text of more than 64 MiB is rejected without being parsed', () => {
+    expect(errorOf(text + ' '.repeat(64 * 2 ** 20)).code).toBe('E_TOO_LARGE');
+  });
+
   test('a misspelt field gets a suggestion', () => {
     expect(errorOf(text.replace('"lossPpm"', '"losPpm"')).hint).toBe("Did you mean 'lossPpm'?");
   });
