@@ -6,7 +6,6 @@ import type { CampaignReport, CodeCoverage } from '../../../project/config/repor
 import { AT_MILESTONE, isJournalWithSeeds, runKilled } from '../../../test/kill.ts';
 import { repairedTemplate } from '../../../test/pure-template.ts';
 import { temporaryFolder } from '../../../test/temporary-folder.ts';
-import { sized } from '../../../test/tier.ts';
 import { runInFolder } from '../../../test/command-in-folder.ts';
 import { runProgramAlone } from '../../../test/program.ts';
 
@@ -42,7 +41,7 @@ describe('a class', () => {
   test('with large constants passes, and the summary names the two bugs that never ran', async () => {
     const cwd = copyOf('examples/class');
     const lines = replaceIn(join(cwd, 'raft.ts'), {
-      'SNAPSHOT_EVERY = 20;': 'SNAPSHOT_EVERY = 1000;\nconst MAX_BATCH = 256;',
+      'SNAPSHOT_EVERY = 20;': 'SNAPSHOT_EVERY = 1e6;\nconst MAX_BATCH = 1e6;',
       'const entries = this.log.slice(prevLogIndex - snapshot.index);': `let entries = this.log.slice(prevLogIndex - snapshot.index);
     const count = entries.length;
     if (count > MAX_BATCH) {
@@ -55,7 +54,7 @@ describe('a class', () => {
         "import { EventEmitter } from 'node:events';\nexport class Raft {\n  events = new EventEmitter();",
     });
     const lineOf = (text: string): number => lines.findIndex((line) => line.includes(text)) + 1;
-    const seeds = `--seeds 1..${sized(20)}`;
+    const seeds = '--seeds 1..20';
     const { code, out } = await run(
       cwd,
       `${FUZZ} ${seeds} --verbose --reporter console --reporter lcov=lcov.info`,
