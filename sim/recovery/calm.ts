@@ -382,7 +382,9 @@ export class CalmPeriod<S, M extends PeerMessage> {
     const stream = { ...streams[to]! };
     if (!receiver.up) {
       // This follower was up to date, and no reply of it widens the leader's window now.
-      if (plan.occasion === 'restart') this.window = Math.max(this.window, inFlight);
+      // The next index also passes the entries of a snapshot, which are no part of that window.
+      const entries = nextIndex - 1 - Math.max(matchIndex, view.log.snapshotIndex);
+      if (plan.occasion === 'restart') this.window = Math.max(this.window, entries);
       return;
     }
     const scene = { server: from, follower: to };

@@ -31,7 +31,9 @@ export function promptRaft(base: Peer = modernRaft): Peer {
         return Math.min(matchIndex, after.commitIndex) > Math.min(matched, before.commitIndex);
       };
       if (!config.peers.some(isDue)) return result;
-      const beat = base.step(config, result.state, { type: 'timer', timer: HEARTBEAT_TIMER });
+      // The state after this step is dropped, so its heartbeats must not begin the round of a new lease.
+      const unleased = { ...config, options: { ...config.options, leaseReads: false } };
+      const beat = base.step(unleased, result.state, { type: 'timer', timer: HEARTBEAT_TIMER });
       const sends = beat.effects.filter((each) => each.type === 'send' && isDue(each.to));
       return { state: result.state, effects: [...result.effects, ...sends] };
     },

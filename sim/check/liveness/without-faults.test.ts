@@ -6,6 +6,7 @@ import { installSnapshot } from '../../../raft/messages/messages.ts';
 import { drawAdaptive } from '../../../scenarios/adaptive/generator.ts';
 import { withClients } from '../../../scenarios/subject.ts';
 import { shrinkWithin } from '../../../search/shrink/driver.ts';
+import { foundRun } from '../../../test/found-seed.ts';
 import { promptRaft } from '../../../test/peers/prompt.ts';
 import { leading, sized } from '../../../test/tier.ts';
 import { ciTest } from '../../../test/tiered-test.ts';
@@ -163,6 +164,32 @@ ciTest('a Raft that keeps the promise passes all episodes', () => {
       expect([violation, recovery.calm?.episodes]).toEqual([null, 16]);
     }
   }
+});
+
+test('a snapshot for a stopped follower does not count as a window of entries', () => {
+  const peer = withClients(PROMPT);
+  const isSkipped = ({ up, id }, { view }) => {
+    const { nextIndex, matchIndex } = view.progress?.[id] ?? {};
+    return !up && nextIndex === view.log.snapshotIndex + 1 && nextIndex > matchIndex + 10;
+  };
+  const runOf = (low) => {
+    const seed = { high: 0, low };
+    const drawn = drawAdaptive(peer, seed, 4);
+    const { recovery, raft } = drawn.config;
+    if (recovery !== 'calm' || raft.maxInflight > 1) return null;
+    const simulation = simulate({ peer, scenario: 'test', seed, ...drawn });
+    const servers = () => simulation.nodes.slice(1);
+    let skips = false;
+    simulation.runUntil(1, () => {
+      skips ||=
+        simulation.recovery.calm !== null &&
+        servers().some((leader) => leader.up && servers().some((each) => isSkipped(each, leader)));
+      return false;
+    });
+    return skips ? simulation : null;
+  };
+  const name = 'a leader without a pipeline sends a snapshot to a stopped follower';
+  expect(foundRun(name, 10_000, runOf, (run) => run !== null).violation).toBeNull();
 });
 
 describe('a run has no calm period', () => {
