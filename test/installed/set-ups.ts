@@ -1,4 +1,5 @@
 /** The projects into which set-ups.ci.test.ts installs the package. */
+import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { IS_RELEASE } from '../tier.ts';
 import type { Files } from '../write-files.ts';
@@ -28,10 +29,14 @@ const PINNED: Readonly<Record<string, string>> = {
   ...JSON.parse(readFileSync('package.json', 'utf8')).devDependencies,
   pnpm: '12.31.0',
   'ts-jest': '29.4.15',
+  '@yarnpkg/cli-dist': '4.19.0',
+  bun: '1.5.0',
+  deno: '2.9.11',
 };
 
 /** Each push tests pinned versions, and a release the newest. */
 function current(...names: readonly string[]): Record<string, string> {
+  for (const name of names) assert(name in PINNED, `${name} has no pinned version`);
   return Object.fromEntries(names.map((name) => [name, IS_RELEASE ? 'latest' : PINNED[name]!]));
 }
 
